@@ -40,7 +40,7 @@ backup-aging: $(READY) ## Check that memory, requests and lag stay flat as backu
 node-drill: $(READY) ## Watch healthy nodes under load, then throttle the leader's disk and evacuate its node [MINUTES=15]
 	@$(DRILL) $@
 
-dr-drill: $(READY) ## Lose a second kind cluster under load, promote its standby, and measure the RPO and RTO
+dr-drill: $(READY) ## Lose a second kind cluster under load, promote its standby, and measure the RPO and RTO [DELAY=0]
 	@$(DRILL) $@
 
 history-drill: $(READY) ## Check the trade history against a client's ledger through kills, a data loss and a restore [TRADES=200000 SEED=1]

@@ -19,7 +19,7 @@ async function setUp(cluster: Cluster, namespace: string) {
   const bucket = await startBucket();
   onTestFinished(() => bucket.stop());
   await bucket.createSecret(kubectl, namespace);
-  const backup = { schedule: '0 * * * *', retentionDays: 1, verify: false, fenceTimeoutSeconds: 60, ...bucket.place };
+  const backup = { schedule: '0 * * * *', retentionDays: 1, verify: false, ...bucket.place };
   const balances = { assets: ['BTC', 'EUR'].map((name) => ({ name, decimals: 6 })) };
   const get = (name: string) => client.get(OrderBook, { namespace, name });
   const sluice = (...args: string[]) => kubectlSluice(namespace, ['book', ...args]);
@@ -61,9 +61,10 @@ async function setUp(cluster: Cluster, namespace: string) {
     },
     /** Runs the command that the Ready condition offers for `action`. */
     async choose(name: string, action: string) {
-      const message = conditionOf(await get(name), 'Ready')?.message ?? '';
-      console.log(message);
-      const [, command = ''] = new RegExp(`kubectl (.*=${action}/\\S+)`).exec(message) ?? [];
+      // A history is offered for a restore only a minute after its last backup.
+      const offer = async () =>
+        new RegExp(`kubectl (.*=${action}/\\S+)`).exec(conditionOf(await get(name), 'Ready')?.message ?? '')?.[1];
+      const command = await waitFor(`the offer to ${action}`, offer, PATIENCE_MS);
       await kubectl(...command.split(' '));
     },
   };
@@ -88,7 +89,7 @@ test('a changed prefix and a rebuilt primary leave one writer, no ID twice and o
       backup: { ...site.backup, target: { s3: { ...site.place.target.s3, prefix: 'other' } } },
     });
     await site.reaches('east', 'BackupTargetInUse');
-    expect(await site.sluice('promote', 'west')).toMatchObject({ code: 0 });
+    expect(await site.sluice('promote', 'west', '--force')).toMatchObject({ code: 0 });
     await site.serves('west');
     for (const name of ['east', 'west']) await site.withdraw(name);
     await orders.more();

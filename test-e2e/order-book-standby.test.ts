@@ -40,7 +40,9 @@ test('a promoted standby has the orders of its primary, which is fenced', {
       'the order to be archived',
       async () => (await get(primary))?.status?.backup?.lastSequence === before.sequence,
     );
-    expect(await kubectlSluice(namespace, 'book', 'promote', standby.name)).toContain(
+    await expect(kubectlSluice(namespace, 'book', 'promote', standby.name)).rejects.toThrow('book demote');
+    expect(conditionOf(await get(primary), 'Ready')?.status).toBe('True');
+    expect(await kubectlSluice(namespace, 'book', 'promote', standby.name, '--force')).toContain(
       `from sequence ${before.sequence} `,
     );
 

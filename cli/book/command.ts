@@ -48,9 +48,9 @@ export function addBookCommands({ program, action }: Plugin): void {
   operation('demote <book>', 'Stop accepting orders and archive the last ones, so that the standby can take over.')
     .option('--dry-run', 'only show the checks that precede it')
     .action(action(demote));
-  operation('promote <book>', 'Fence the primary of a standby, and start accepting orders.')
+  operation('promote <book>', 'Replace the lost or demoted primary of a standby, and start accepting orders.')
     .option('--dry-run', 'only show the checks that precede it')
-    .option('--force', 'promote a standby that its primary has not acknowledged, which may not stop that primary')
+    .option('--force', 'stop a running primary, or take over from one that has not acknowledged the standby')
     .action(action(promote));
   operation('hibernate <book>', 'Stop the pods and keep the volumes.').action(action(hibernate));
   operation('wake <book>', 'Start a hibernated order book.').action(action(wake));

@@ -22,17 +22,11 @@ export function checkPromotion(book: OrderBook, force = false): void {
     throw new Error(`OrderBook ${name} is demoted, and is not a standby yet. Promote the standby in the other cluster`);
   rejectStalled(book);
   const ready = currentCondition(book, 'Ready');
-  if (ready?.reason === 'StandbyFails') throw new Error(`cannot promote ${name}: ${ready.message}`);
-  if (!force) rejectUnconfirmed(book);
+  if (ready?.reason === 'StandbyFails' || (ready?.reason === 'StandbyUnconfirmed' && !force)) throw refusal(book);
 }
 
-function isUnconfirmed(book: OrderBook): boolean {
-  return currentCondition(book, 'Ready')?.reason === 'StandbyUnconfirmed';
-}
-
-function rejectUnconfirmed(book: OrderBook): void {
-  if (isUnconfirmed(book))
-    throw new Error(`cannot promote ${book.metadata.name}: ${currentCondition(book, 'Ready')?.message}`);
+function refusal(book: OrderBook): Error {
+  return new Error(`cannot promote ${book.metadata.name}: ${currentCondition(book, 'Ready')?.message}`);
 }
 
 /** Is done when the first member accepts orders, which is before the others have joined. */
@@ -59,16 +53,17 @@ export async function promote(
     return session.print(`OrderBook ${name} was not changed (dry run). It has reached sequence ${sequence} (${time}).`);
   }
   const request = (history: string | undefined): Promise<void> =>
-    annotate(session, book, { promote: history, ...(force && { promoteUnconfirmed: history }) });
+    annotate(session, book, { promote: history, promoteUnconfirmed: force ? history : undefined });
   await request(currentHistory(book));
   const { status } = await waitFor(
     session,
     { what: `ob/${name} to be promoted`, timeoutSeconds: timeout },
     async () => {
       const latest = await getNamed(session, OrderBook, name);
-      const isRefused = !force && isUnconfirmed(latest);
+      const reason = currentCondition(latest, 'Ready')?.reason;
+      const isRefused = !force && (reason === 'StandbyUnconfirmed' || reason === 'PromotionRefused');
       if (isRefused || currentCondition(latest, 'Stalled')?.status === 'True') await request(undefined);
-      if (isRefused) rejectUnconfirmed(latest);
+      if (isRefused) throw refusal(latest);
       return promotionProgress(latest);
     },
   ).catch((error: unknown) => {

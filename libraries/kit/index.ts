@@ -70,6 +70,7 @@ export {
   openLink,
   openLog,
   openPeerPort,
+  openRenewal,
   openTunnel,
   type PeerPort,
 } from './tls/peer-port.ts';

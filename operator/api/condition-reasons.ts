@@ -362,15 +362,11 @@ export const conditionReasons: readonly ConditionReasons[] = [
         'warning',
       ],
       ['StandbyFails', 'False', 'The standby cannot read the backups, or could not fence them.', 'warning'],
-      ['Promoting', 'False', 'The standby is fencing its primary and restoring the last commands.', 'info'],
+      ['PromotionRefused', 'False', 'The primary was still running when the promotion was requested.', 'warning'],
+      ['Promoting', 'False', 'The standby waits for the lease of its primary to expire, and takes over.', 'info'],
       ['AlreadyPromoted', 'False', 'Another standby was promoted from the same backups.', 'warning'],
       ['Fenced', 'False', 'A promoted standby has replaced the order book, which rejects all commands.', 'warning'],
-      [
-        'FenceMissing',
-        'False',
-        'The order book stays fenced, although the fence was deleted or has expired.',
-        'warning',
-      ],
+      ['FenceMissing', 'False', 'The order book stays fenced, although the fence was removed or lost.', 'warning'],
       [
         'EarlierHistory',
         'False',

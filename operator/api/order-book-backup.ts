@@ -178,8 +178,8 @@ export const backup = object(
     ),
     fenceTimeoutSeconds: optional(
       integer(
-        'If set, the order book rejects commands once it has been unable to check the backup target for this long, and a promotion waits at least as long, so that two sites never accept orders at once. Orders then depend on the backup target, the backup pod and the API server. From 60 to 3600.',
-        { min: 60, max: 3600 },
+        'How long an order book with a standby accepts commands after the last renewal of its lease in the backup target, from 60 to 3600. A promotion waits at least as long, so two sites never accept orders at once. If unset, it is 60. With 0, the order book never stops for its backup target, and both sites can accept orders after a promotion. It has no effect without a standby.',
+        { min: 0, max: 3600 },
       ),
     ),
     pod: optional(
@@ -196,6 +196,10 @@ export const backup = object(
       {
         rule: '!has(self.initialVolumeSize) || has(self.target.volume)',
         message: 'initialVolumeSize requires target.volume',
+      },
+      {
+        rule: '!has(self.fenceTimeoutSeconds) || self.fenceTimeoutSeconds == 0 || self.fenceTimeoutSeconds >= 60',
+        message: 'fenceTimeoutSeconds must be 0, or from 60 to 3600',
       },
     ],
   },

@@ -25,6 +25,8 @@ export interface StandbyReport {
   readonly hasFence?: true;
   /** Set while nothing shows that a promotion would stop the primary. */
   readonly isUnconfirmed?: true;
+  /** Set if the primary has renewed its lease since the promotion was requested, until that request is withdrawn. */
+  readonly isRefused?: true;
 }
 
 /** Annotations with which the fence in the backup target reaches the former primary and its status. */
@@ -42,6 +44,9 @@ export const fenceKeys = {
   /** On the backup Lease: the last `FenceCheck` as JSON. */
   check: 'sluice.dev/fence-check',
 } as const;
+
+/** How long an order book with a standby accepts commands after the last renewal of its lease, by default. */
+export const DEFAULT_FENCE_TIMEOUT_SECONDS = 60;
 
 /** The number of histories whose fences an order book checks: its own, and the latest that its data belonged to before. */
 export const MAX_LINEAGE = 8;
@@ -72,6 +77,8 @@ export interface FenceCheck {
 export interface WriterCheck {
   /** The history from which a standby was promoted. */
   readonly fencedFolder?: string;
+  /** Names the fence in a request to remove it. A backup pod of release 1.0 does not report it. */
+  readonly fenceId?: string;
   /** The last command, if the target records that all members are paused. */
   readonly stoppedAt?: number;
   /** The fence timeout that the target records. */
@@ -89,10 +96,12 @@ export interface WriterCheck {
 /** Why the backup pod does not clear the members to accept commands. */
 export interface OwnershipConflict extends NamedHistory {
   /**
-   * `EarlierHistory`: the order book has accepted no command yet, and does not continue the history of its name.
+   * `EarlierHistory`: the order book does not continue the history of its name.
    * `HistoryLost`: a standby has followed the order book, and the target has lost every trace of that history.
    */
   readonly type: 'EarlierHistory' | 'HistoryLost';
+  /** Set if the order book has data, which ends before that history does or does not belong to it. */
+  readonly data?: 'Behind' | 'Unrelated';
   /** The current histories of unrelated order books that have used the name before. */
   readonly others?: readonly NamedHistory[];
 }
@@ -101,6 +110,8 @@ export interface NamedHistory {
   readonly folder: string;
   /** The time of the last backup in `folder`, if it has any that can be continued. */
   readonly lastTime?: string | undefined;
+  /** Set if its order book has written to the backup target within the last minute. */
+  readonly isLive?: true;
 }
 
 /** A user's response to an `OwnershipConflict`. It names the history, so that it cannot apply to a later conflict. */

@@ -1,4 +1,5 @@
 import { eventually, systemClock } from '@sluice/runtime';
+import { pause } from '@sluice/runtime/clock';
 import { expect } from 'vitest';
 import { during, type Step } from '../../cli/screen/screen.ts';
 import { run } from '../../hack/local/cluster/command.ts';
@@ -21,7 +22,10 @@ const NEW_SITE_PRICE = 100_000;
 const ORDERS_BEFORE_LOSS = 200;
 /** The objectives of the drill. docs/performance/failover.md has the measured times. */
 const RPO_SECONDS = 10;
-const RTO_SECONDS = 60;
+/** It includes 71 seconds in which the standby waits for the lease of the primary to expire. */
+const RTO_SECONDS = 130;
+/** How long the primary has been lost when the standby is promoted. The RTO counts from the promotion. */
+const DELAY_SECONDS = Number(process.env.DELAY ?? 0);
 
 const secondsBetween = (fromMs: number, toMs: number): number => Math.max(0, Math.round((toMs - fromMs) / 100) / 10);
 
@@ -43,17 +47,19 @@ drill(
       ),
     );
 
-    // A paused cluster is the harder case for fencing, because it returns with a leader that is still accepting orders.
+    // A paused cluster is the harder case for fencing, because it returns with a leader that knows of no promotion.
     await onEngine('pause', PRIMARY_NODE);
     const lostAtMs = systemClock.monotonic();
+    await pause(systemClock, 1_000 * DELAY_SECONDS);
+    const decidedAtMs = systemClock.monotonic();
     const url = await standby.urlOf('spot');
     await using after = new SiteClient().trade(url, NEW_SITE_PRICE).count(await standby.urlOf('invoices'));
     screen.line(await during(screen, 'promotion', () => kubectlSluice(namespace, 'book', 'promote', 'spot')));
-    const rtoSeconds = secondsBetween(lostAtMs, (await after.firstOrder()).atMs);
+    const rtoSeconds = secondsBetween(decidedAtMs, (await after.firstOrder()).atMs);
     await during(screen, 'three members with backups', () =>
       Promise.all(['LeaderServes', 'Restored'].map((reason) => standby.until('spot', reason))),
     );
-    const fenceSeconds = await during(screen, 'return of the old site', () => returnAndRestart(primary, before));
+    const ordersAfterReturn = await during(screen, 'return of the old site', () => returnAndRestart(primary, before));
     const restore = await during(screen, 'restore of the fenced backups', () => restoreFrom(standby, recovery));
 
     await eventually('numbers from the new site', patience, () => after.numbers.length > 0);
@@ -70,7 +76,7 @@ drill(
       rtoSeconds,
       duplicateNumbers: numbers.length - new Set(numbers).size,
       oldSiteFenced: before.rejection === 'SLUICE_FENCED' && restore.sequence === promotedAt,
-      fenceSeconds,
+      ordersAfterReturn,
       secondStandbyFollows: second.status?.recovery?.uid === promoted.metadata.uid,
       lostAfterPromotion: acknowledged.filter(({ price }) => !prices.has(price)).length,
       duplicateOrders: bids.filter(([, quantity]) => Number(quantity) !== QUANTITY).length,
@@ -80,6 +86,8 @@ drill(
     context.report(result);
     expect(result).toMatchObject({ oldSiteFenced: true, secondStandbyFollows: true });
     expect(result).toMatchObject({ duplicateNumbers: 0, duplicateOrders: 0, lostAfterPromotion: 0 });
+    // The response to the one request in flight can arrive after the pause.
+    expect(ordersAfterReturn).toBeLessThanOrEqual(1);
     expect(result.rpoSeconds).toBeLessThanOrEqual(RPO_SECONDS);
     expect(rtoSeconds).toBeLessThanOrEqual(RTO_SECONDS);
   },
@@ -110,7 +118,7 @@ async function deploy(bucket: Bucket, primary: Site, standby: Site): Promise<Rec
   return recovery;
 }
 
-/** Resumes the old site, then restarts its order book. Resolves to the seconds until its last acknowledgement. */
+/** Resumes the old site, then restarts its order book. Resolves to the number of orders that it accepted on its return. */
 async function returnAndRestart(primary: Site, client: SiteClient): Promise<number> {
   const returnedAtMs = systemClock.monotonic();
   await onEngine('unpause', PRIMARY_NODE);
@@ -120,7 +128,7 @@ async function returnAndRestart(primary: Site, client: SiteClient): Promise<numb
   client.rejection = undefined;
   await eventually('the restarted book rejects orders', patience, () => client.rejection === 'SLUICE_FENCED');
   if (client.orders.length > length) throw new Error('the fenced order book accepted orders after a restart');
-  return secondsBetween(returnedAtMs, client.orders.at(-1)?.atMs ?? 0);
+  return client.orders.filter(({ atMs }) => atMs > returnedAtMs).length;
 }
 
 async function restoreFrom(site: Site, recovery: Recovery): Promise<{ seconds: number; sequence: string | undefined }> {

@@ -295,6 +295,7 @@ export const folders: Readonly<Record<string, Folder>> = {
     './matching',
     './exchange',
     './log',
+    './members/renewal.ts',
     './publishing/handover-record.ts',
   ),
   'workloads/order-book/history': folder(

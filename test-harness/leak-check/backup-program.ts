@@ -70,6 +70,7 @@ BackupService.start({
   }),
   connect: (_pod, entry, pins) =>
     openLog({ ...key, isPeer: (peer) => pins.has(peer) }, { host: '127.0.0.1', port: peerPort }, entry),
+  openRenewal: () => Promise.reject(new Error('The order book has no standby.')),
   dueAfter: (timeMs) => timeMs + HOUR_MS,
   metrics: createMetrics(backupMetrics, createRegistry()),
 });

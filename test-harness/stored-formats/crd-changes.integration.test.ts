@@ -14,7 +14,8 @@ import { PREVIOUS_RELEASE, workingTree } from './source-tree.ts';
 const declared: Readonly<Record<string, string>> = {
   'OrderBook.spec: new rule': 'The consent to anonymous exposure exempts a stored resource that lacks it.',
   'SequenceCounter.spec: new rule': 'The consent to anonymous exposure exempts a stored resource that lacks it.',
-  'OrderBook.spec.backup: new rule': 'It applies only to the new field initialVolumeSize.',
+  'OrderBook.spec.backup: new rule':
+    'They apply to the new field initialVolumeSize, and to values of fenceTimeoutSeconds below its former minimum.',
   'OrderBook.spec.version: default': 'Stored resources have the default of the release that created them.',
   'SequenceCounter.spec.version: default': 'Stored resources have the default of the release that created them.',
 };

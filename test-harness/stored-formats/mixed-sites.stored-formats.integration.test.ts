@@ -1,4 +1,4 @@
-import { fenceKeys, type StandbyReport } from '@sluice/contract';
+import { backupReport, type StandbyReport } from '@sluice/contract';
 import { createLogger } from '@sluice/runtime/telemetry';
 import { expect, test } from 'vitest';
 import type * as Archives from '../../workloads/order-book/backup/archive.ts';
@@ -12,7 +12,7 @@ import { PREVIOUS_RELEASE, withCommit, workingTree } from './source-tree.ts';
 const BOOK = 'workloads/order-book';
 
 test.for(['primary', 'standby'])(
-  'a promotion fences the primary if only the %s is upgraded',
+  'if only the %s is upgraded, the standby is unconfirmed, and a forced promotion stops the primary',
   { tags: LONG_TAG, timeout: 300_000 },
   (upgraded) =>
     withCommit({ commit: PREVIOUS_RELEASE }, async (released) => {
@@ -25,7 +25,7 @@ test.for(['primary', 'standby'])(
       await rig.start();
       const sequence = await rig.order(3);
 
-      const directives = { isPromotionRequested: false, shape: undefined };
+      const directives = { isPromotionRequested: false, mayPromoteUnconfirmed: true, isForced: true, shape: undefined };
       let report: StandbyReport | undefined;
       let promoted: Restored | undefined;
       void new Standby({
@@ -44,11 +44,18 @@ test.for(['primary', 'standby'])(
           promoted = restored;
         });
       await rig.clock.advance(90_000);
-      expect(report).toEqual({ recoveryId: 'west-request', position: expect.objectContaining({ sequence }) });
+      expect(report).toEqual({
+        recoveryId: 'west-request',
+        position: expect.objectContaining({ sequence }),
+        isUnconfirmed: true,
+      });
 
       directives.isPromotionRequested = true;
-      await rig.clock.advance(40_000);
-      expect(rig.book.annotations[fenceKeys.isPresent]).toBe('true');
+      await rig.clock.advance(120_000);
+      expect(backupReport.decode(rig.book.annotations).fenceCheck?.successor).toEqual({
+        folder: 'ns/spot/west',
+        sequence,
+      });
       // The former primary becomes a standby of the promoted book, so it must read that book's snapshots.
       const { encodeExchange } = await standby.load<typeof Snapshots>(`${BOOK}/log/snapshot.ts`);
       const { decodeExchange } = await primary.load<typeof Snapshots>(`${BOOK}/log/snapshot.ts`);

@@ -1624,10 +1624,11 @@ spec:
                       default: true
                     fenceTimeoutSeconds:
                       type: integer
-                      description: If set, the order book rejects commands once it has been unable to check the backup target for this long,
-                        and a promotion waits at least as long, so that two sites never accept orders at once. Orders
-                        then depend on the backup target, the backup pod and the API server. From 60 to 3600.
-                      minimum: 60
+                      description: How long an order book with a standby accepts commands after the last renewal of its lease in the backup
+                        target, from 60 to 3600. A promotion waits at least as long, so two sites never accept orders at
+                        once. If unset, it is 60. With 0, the order book never stops for its backup target, and both
+                        sites can accept orders after a promotion. It has no effect without a standby.
+                      minimum: 0
                       maximum: 3600
                       format: int32
                     pod:
@@ -1882,6 +1883,8 @@ spec:
                       message: "backups would be sent unencrypted over http://: use an https:// endpoint or set encryption"
                     - rule: "!has(self.initialVolumeSize) || has(self.target.volume)"
                       message: initialVolumeSize requires target.volume
+                    - rule: "!has(self.fenceTimeoutSeconds) || self.fenceTimeoutSeconds == 0 || self.fenceTimeoutSeconds >= 60"
+                      message: fenceTimeoutSeconds must be 0, or from 60 to 3600
                 channel:
                   type: string
                   description: Release channel for automatic upgrades. If set, the operator selects the version from its image catalog and

@@ -36,6 +36,7 @@ const rootReadyReasons = [
   'StandbyFails',
   'StandbyStale',
   'StandbyUnconfirmed',
+  'PromotionRefused',
   'EarlierHistory',
   'HistoryLost',
 ];

@@ -76,6 +76,7 @@ export const adviceByReason: ReadonlyMap<string, Advice> = new Map(
     FenceMissing: advice(
       'Find out whether the promoted order book still exists, and continue as the message describes.',
     ),
+    PromotionRefused: advice('Withdraw the promotion, and demote the primary if you want to switch over.'),
     StandbyUnconfirmed: advice(
       'Check that the primary runs, and that both sites use the same bucket and not a replica.',
     ),

@@ -47,6 +47,8 @@ export interface PeerPortOptions {
    * reader has. Without this handler, such connections are refused.
    */
   readonly onReader?: (socket: Socket, after: number) => void;
+  /** Handles a connection opened with `openRenewal`, which closes with the port. Without this handler, it is refused. */
+  readonly onRenewal?: (socket: Socket) => void;
   /** Handles a connection opened with `openLink`, which closes with the port. Without this handler, it is refused. */
   readonly onLink?: (socket: Socket) => void;
 }
@@ -54,6 +56,7 @@ export interface PeerPortOptions {
 /** Protocols that a connection can upgrade to: the value of `upgrade`, and the header that carries the argument. */
 const TUNNEL = { protocol: 'sluice-tunnel', header: 'sluice-client-address' } as const;
 const LOG = { protocol: 'sluice-log', header: 'sluice-after-entry' } as const;
+const RENEWAL = { protocol: 'sluice-renewal' } as const;
 const LINK = { protocol: 'sluice-link' } as const;
 
 /**
@@ -62,7 +65,7 @@ const LINK = { protocol: 'sluice-link' } as const;
  */
 export async function openPeerPort(
   app: FastifyInstance,
-  { host, port, registry, keys, onTunnel, onReader, onLink }: PeerPortOptions,
+  { host, port, registry, keys, onTunnel, onReader, onRenewal, onLink }: PeerPortOptions,
 ): Promise<PeerPort> {
   await app.ready();
   const tls = {
@@ -103,20 +106,23 @@ export async function openPeerPort(
     else socket.destroy();
   });
   const links = new Set<Socket>();
-  const takeLink = (socket: Socket): void => {
+  const takeLink = (socket: Socket, handle: (socket: Socket) => void): void => {
     links.add(socket.once('close', () => links.delete(socket)));
-    onLink?.(socket);
+    handle(socket);
   };
   const handlerOf = (headers: IncomingHttpHeaders, socket: Socket): (() => void) | undefined => {
-    // A reader may open only the log, and only a reader may.
-    if (readers.has(socket) !== (headers.upgrade === LOG.protocol)) return undefined;
+    // A reader may open only the log and renewals, and only a reader may.
+    if (readers.has(socket) !== (headers.upgrade === LOG.protocol || headers.upgrade === RENEWAL.protocol))
+      return undefined;
     switch (headers.upgrade) {
       case LOG.protocol:
         return onReader && (() => onReader(socket, Number(headers[LOG.header] ?? '')));
       case TUNNEL.protocol:
         return onTunnel && (() => onTunnel(socket, String(headers[TUNNEL.header] ?? '')));
       case LINK.protocol:
-        return onLink && (() => takeLink(socket));
+        return onLink && (() => takeLink(socket, onLink));
+      case RENEWAL.protocol:
+        return onRenewal && (() => takeLink(socket, onRenewal));
       default:
         return undefined;
     }
@@ -152,6 +158,11 @@ export function openTunnel(keys: PeerKeys, to: Place, address: string): Promise<
  */
 export function openLog(keys: PeerKeys, to: Place, after: number): Promise<Socket> {
   return open(keys, to, { upgrade: LOG.protocol, [LOG.header]: String(after) });
+}
+
+/** Opens a connection on which a reader renews a peer's lease. Rejects like `openTunnel`. */
+export function openRenewal(keys: PeerKeys, to: Place): Promise<Socket> {
+  return open(keys, to, { upgrade: RENEWAL.protocol });
 }
 
 /** Opens a connection for many concurrent requests. Rejects like `openTunnel`. */

@@ -254,6 +254,7 @@ export const orderBookRejections: readonly Rejection[] = [
     'would be sent unencrypted',
   ),
   create('a bucket in capitals', backup({ target: { s3: { ...s3, bucket: 'Books' } } }), 'must be a bucket name'),
+  create('a fence timeout of 30 seconds', backup({ fenceTimeoutSeconds: 30 }), 'must be 0, or from 60 to 3600'),
   create('a retention of 0 days', backup({ retentionDays: 0 }), 'should be greater than or equal to 1'),
   create(
     'a window at 25:00',

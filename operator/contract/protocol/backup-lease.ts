@@ -70,20 +70,29 @@ export const backupDirectives = codec({
   mayUndo: field('sluice.dev/may-undo-promotion', type.marker),
   /** The UID in the user's `HistoryChoice`, if that is `new`. */
   ignoredHistory: field('sluice.dev/ignored-history', type.identifier),
+  /** The value of `bookRequests.removeFence`. */
+  removedFence: field('sluice.dev/removed-fence', type.identifier),
   /** The URL of the last backup target that the order book has left with backups in it. */
   formerTarget: field('sluice.dev/former-backup-target', type.nonEmptyText),
 });
 
 function conflictIn(value: unknown): OwnershipConflict | undefined {
-  const { type: kind, others } = propertiesOf(value);
+  const { type: kind, others, data } = propertiesOf(value);
   const [history] = namedHistoryIn(value);
   if ((kind !== 'EarlierHistory' && kind !== 'HistoryLost') || history === undefined) return undefined;
-  return { type: kind, ...history, ...(Array.isArray(others) && { others: others.flatMap(namedHistoryIn) }) };
+  return {
+    type: kind,
+    ...history,
+    ...((data === 'Behind' || data === 'Unrelated') && { data }),
+    ...(Array.isArray(others) && { others: others.flatMap(namedHistoryIn) }),
+  };
 }
 
 function namedHistoryIn(value: unknown): NamedHistory[] {
-  const { folder, lastTime } = propertiesOf(value);
-  return isHistoryFolder(folder) ? [{ folder, ...(isTime(lastTime) && { lastTime }) }] : [];
+  const { folder, lastTime, isLive } = propertiesOf(value);
+  return isHistoryFolder(folder)
+    ? [{ folder, ...(isTime(lastTime) && { lastTime }), ...(isLive === true && { isLive }) }]
+    : [];
 }
 
 function rangeIn(value: unknown): RestorableRange | undefined {

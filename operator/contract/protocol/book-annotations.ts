@@ -29,8 +29,10 @@ export const bookRequests = codec({
   confirmRestore: field('sluice.dev/confirm-restore', type.anyText),
   /** Lets `spec.backup` leave a target that a standby has followed. The value names the history and that target. */
   abandonStandby: field('sluice.dev/abandon-standby', type.anyText),
-  /** Accepts that a promotion may not stop the primary. The value is that of `promote`. */
+  /** Forces a promotion although the primary is running or has not acknowledged the standby. The value is that of `promote`. */
   promoteUnconfirmed: field('sluice.dev/promote-unconfirmed', type.anyText),
+  /** Removes the fence of a promoted order book that no longer exists. The value names the fence. */
+  removeFence: field('sluice.dev/remove-fence', type.identifier),
   /** `restore/<uid>`, `standby/<uid>` or `new/<uid>`: what to do about the history that the Ready condition names. */
   earlierHistory: field('sluice.dev/earlier-history', historyChoice),
 });

@@ -80,6 +80,9 @@ describe('the released format of', () => {
       '{"symbols":[{"name":"A","tickSize":"1","lotSize":"2"}]}',
     ],
     fenceTimeoutSeconds: ['fence-timeout', 60, '60'],
+    isFenceTimeoutOff: ['fence-timeout-off', true, 'true'],
+    isPromotionForced: ['promotion-forced', true, 'true'],
+    removedFence: ['removed-fence', '1a2b3c4d', '1a2b3c4d'],
   });
   hasFormats('statefulSetRecords', statefulSetRecords, {
     lifecycle: ['lifecycle', { uid: 'u', timeline: 2 }, '{"uid":"u","timeline":2}'],
@@ -111,6 +114,7 @@ describe('the released format of', () => {
     hasOwnData: ['has-own-data', true, 'true'],
     knowsStandby: ['knows-standby', false, 'false'],
     checkRequest: ['fence-check-request', 'n', 'n'],
+    fenceTimeoutSeconds: ['enforced-fence-timeout', 60, '60'],
     renewalRequest: ['fence-renewal-request', 'n', 'n'],
     paused: ['paused', { id: 't', sequence: 42n }, 't/42'],
   });
@@ -160,6 +164,7 @@ describe('the released format of', () => {
     requests: ['backup-requests', ['a', 'b'], 'a,b'],
     mayUndo: ['may-undo-promotion', true, 'true'],
     ignoredHistory: ['ignored-history', 'u', 'u'],
+    removedFence: ['removed-fence', '1a2b3c4d', '1a2b3c4d'],
     formerTarget: ['former-backup-target', 's3://b/p', 's3://b/p'],
     close: ['close-history', 'u', 'u'],
     restoreCheck: [
@@ -178,6 +183,7 @@ describe('the released format of', () => {
     confirmRestore: ['confirm-restore', '1-42-u', '1-42-u'],
     promoteUnconfirmed: ['promote-unconfirmed', 'u', 'u'],
     earlierHistory: ['earlier-history', { action: 'restore', uid: 'u' }, 'restore/u'],
+    removeFence: ['remove-fence', '1a2b3c4d', '1a2b3c4d'],
     abandonStandby: ['abandon-standby', '1a2b3c4d', '1a2b3c4d'],
   });
   hasFormats('podRequests', podRequests, { reclone: ['reclone', true, ''] });
@@ -193,6 +199,7 @@ it('a member writes the empty string for a value that it does not have', () => {
     'sluice.dev/fenced': '',
     'sluice.dev/region': '',
     'sluice.dev/fsync-ms': '',
+    'sluice.dev/enforced-fence-timeout': '',
     'sluice.dev/fence-renewal-request': '',
     'sluice.dev/diverged-at': '',
     'sluice.dev/lineage': '',

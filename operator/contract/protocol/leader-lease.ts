@@ -68,11 +68,17 @@ export const leaderDirectives = codec({
   promote: field(standbyKeys.promote, type.anyText),
   /** The user accepts that the promotion may not stop the primary. */
   mayPromoteUnconfirmed: field('sluice.dev/may-promote-unconfirmed', type.marker),
+  /** The user accepts that the promotion stops a running primary. */
+  isPromotionForced: field('sluice.dev/promotion-forced', type.marker),
+  /** For a standby: the value of `bookRequests.removeFence`. */
+  removedFence: field('sluice.dev/removed-fence', type.identifier),
   pause: field(transitionKeys.pause, type.nonEmptyText),
   /** For a standby: the spec that the data must fit. */
   shape: field('sluice.dev/data-shape', type.json(dataShapeIn)),
-  /** The members reject commands when their last check of the fences is older than this. */
+  /** `spec.backup.fenceTimeoutSeconds`, unless it is 0, with which members of release 1.0 would never accept a command. */
   fenceTimeoutSeconds: field('sluice.dev/fence-timeout', type.count(86_400)),
+  /** Set if `spec.backup.fenceTimeoutSeconds` is 0. */
+  isFenceTimeoutOff: field('sluice.dev/fence-timeout-off', type.marker),
 });
 
 /** What a user requests from the leader in the leader Lease. */
@@ -82,7 +88,7 @@ export const leaderRequests = codec({
 });
 
 function standbyReportIn(value: unknown): StandbyReport | undefined {
-  const { recoveryId, position, problem, hasFence, isUnconfirmed } = propertiesOf(value);
+  const { recoveryId, position, problem, hasFence, isUnconfirmed, isRefused } = propertiesOf(value);
   if (typeof recoveryId !== 'string') return undefined;
   return {
     recoveryId,
@@ -90,5 +96,6 @@ function standbyReportIn(value: unknown): StandbyReport | undefined {
     problem: problemIn(problem),
     ...(hasFence === true && { hasFence }),
     ...(isUnconfirmed === true && { isUnconfirmed }),
+    ...(isRefused === true && { isRefused }),
   };
 }

@@ -50,7 +50,9 @@ export const memberReport = codec({
   knowsStandby: field('sluice.dev/knows-standby', type.orEmpty(type.flag)),
   // Not validated, because a member without a request counts as cleared to accept commands.
   checkRequest: field(fenceKeys.checkRequest, type.orEmpty(type.nonEmptyText)),
-  /** Like `checkRequest`, from a member that still accepts commands; see `leaderDirectives.fenceTimeoutSeconds`. */
+  /** The fence timeout that the member enforces while its volume records a standby. It is 0 if that is turned off. */
+  fenceTimeoutSeconds: field('sluice.dev/enforced-fence-timeout', type.orEmpty(type.count(86_400))),
+  /** Like `checkRequest`, from a member of release 1.0 that has a fence timeout and still accepts commands. */
   renewalRequest: volatileField('sluice.dev/fence-renewal-request', type.orEmpty(type.identifier)),
   paused: field(transitionKeys.paused, type.orEmpty(type.sequenceOf('id'))),
 });

@@ -32,11 +32,13 @@ export function healthOf(resource: FleetMember): Health {
 
 /** A standby is never `Ready`, so only the kstatus conditions show since when it has a problem. */
 export function standbyHealthOf(book: OrderBook): Health {
+  const health = healthOf(book);
+  const reason = book.status?.conditions?.find(({ type }) => type === 'Ready')?.reason;
+  // An upgraded standby stays unconfirmed until its primary, which waits for it, is upgraded too.
+  if (reason === 'StandbyUnconfirmed') return { ...health, problem: undefined };
   const unsettled = trueCondition(book, 'Stalled') ?? trueCondition(book, 'Reconciling');
   if (unsettled !== undefined) return problemIn(unsettled);
-  const health = healthOf(book);
-  const isFollowing = book.status?.conditions?.some(({ type, reason }) => type === 'Ready' && reason === 'Standby');
-  return isFollowing === true ? { ...health, problem: undefined } : health;
+  return reason === 'Standby' ? { ...health, problem: undefined } : health;
 }
 
 /** An application stays `Ready` while its stable version serves, so a failed rollout shows only as `Stalled`. */

@@ -324,7 +324,12 @@ describe('a standby', () => {
     expect(reconcile()).toMatchObject({ active: ['standby'], total: 2, skipped: 0 });
     Object.assign(standby.status ?? {}, { selectedVersion: '1.1.0', version: undefined });
     expect(reconcile(30).active).toEqual(['standby']);
-    Object.assign(standby.status ?? {}, { version: '1.1.0' });
+    // The primary acknowledges it only after its own upgrade.
+    const conditions = [
+      condition('Ready', 'False', 'StandbyUnconfirmed'),
+      condition('Reconciling', 'True', 'StandbyUnconfirmed'),
+    ];
+    Object.assign(standby.status ?? {}, { version: '1.1.0', conditions });
     expect(reconcile(30)).toMatchObject({ active: ['primary'], upgraded: 1 });
   });
 

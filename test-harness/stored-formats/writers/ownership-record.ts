@@ -1,11 +1,5 @@
 import { FolderTarget } from '../../../workloads/order-book/backup/folder-target.ts';
-import {
-  acknowledgeStandbys,
-  addUndone,
-  claim,
-  enroll,
-  setSuccessor,
-} from '../../../workloads/order-book/backup/ownership/record.ts';
+import { addUndone, change, claim, setSuccessor } from '../../../workloads/order-book/backup/ownership/record.ts';
 import { RecordStore } from '../../../workloads/order-book/backup/ownership/record-store.ts';
 import { type Files, readDirectory } from '../fixture-file.ts';
 
@@ -14,7 +8,14 @@ export async function writeOwnershipRecord(directory: string): Promise<Files> {
   const store = new RecordStore(new FolderTarget(directory), 'ns/spot/');
   const [east, west] = ['ns/spot/east', 'ns/spot/west'];
   await store.update((record) => claim(record, east, undefined));
-  await store.update((record) => acknowledgeStandbys(enroll(record, east, 'west-request'), east));
+  const fields = {
+    standbys: [{ id: 'west-request', isAcknowledged: true, enrolledMs: 1_000 }],
+    lease: { renewedMs: 2_000, timeoutSeconds: 60 },
+    fence: 'west-request',
+    stop: { id: 'pause', sequence: 30, hasEnded: true },
+    promotions: ['west-request'],
+  };
+  await store.update((record) => change(record, east, () => fields));
   await store.update((record) => setSuccessor(record, east, { folder: west, sequence: 34 }, 10_000_000_034));
   await store.update((record) => claim(record, west, east));
   await store.update((record) => addUndone(record, west, ['ns/spot/north']));

@@ -69,6 +69,8 @@ export interface ArchiveOptions {
   readonly folder: string;
   /** Returns the encryption keys. It is called for every read, so that a changed Secret needs no restart. */
   readonly keys: () => Promise<Keyring>;
+  /** The ownership records that are already open in this target, by directory. */
+  readonly records?: Map<string, RecordStore>;
 }
 
 const FORMAT_1_PROGRESS_BYTES = 24;
@@ -87,17 +89,23 @@ export class Archive {
   readonly description: string;
   readonly keys: () => Promise<Keyring>;
   readonly fence: Fence;
+  /** Whether another cluster can write to the target. */
+  readonly isShared: boolean;
   /** The record that all histories of this namespace and name share. */
   readonly ownership: RecordStore;
   private readonly target: Target;
   private readonly folder: string;
+  private readonly records: Map<string, RecordStore>;
 
-  constructor({ target, folder, keys }: ArchiveOptions) {
+  constructor({ target, folder, keys, records = new Map() }: ArchiveOptions) {
     this.target = target;
     this.folder = folder;
     this.keys = keys;
-    this.fence = new Fence(target, folder);
-    this.ownership = new RecordStore(target, `${posix.dirname(folder)}/`);
+    const directory = `${posix.dirname(folder)}/`;
+    this.ownership = records.get(directory) ?? new RecordStore(target, directory);
+    this.records = records.set(directory, this.ownership);
+    this.fence = new Fence(target, folder, this.ownership);
+    this.isShared = target.create !== undefined;
     this.history = posix.basename(folder);
     this.path = folder.slice(0, -1);
     this.description = `${this.path} in ${target.description}`;
@@ -105,7 +113,7 @@ export class Archive {
 
   /** Returns another history in the same target, to be read with the same keys. */
   other(path: string): Archive {
-    return new Archive({ target: this.target, folder: `${path}/`, keys: this.keys });
+    return new Archive({ target: this.target, folder: `${path}/`, keys: this.keys, records: this.records });
   }
 
   /** Returns another history under the same namespace and name. */

@@ -9,6 +9,7 @@ import {
   listenHost,
   logLevelOption,
   openLog,
+  openRenewal,
   option,
   portOption,
 } from '@sluice/kit';
@@ -17,6 +18,7 @@ import { connectInCluster } from '@sluice/runtime/kube';
 import { createLogger, createMetrics, createRegistry } from '@sluice/runtime/telemetry';
 import type { Command, Option } from 'commander';
 import { Cron } from 'croner';
+import { sendRenewal } from '../members/renewal.ts';
 import { runBackupProgram } from './cli/failure.ts';
 import { addLocation } from './cli/options.ts';
 import { type RecoverFlags, runRecover } from './cli/recover-command.ts';
@@ -62,6 +64,8 @@ async function run(flags: RunFlags): Promise<void> {
   const admin = createAdminServer({ registry, health });
   await admin.listen(adminPort, await listenHost(host));
   const cron = new Cron(schedule, { timezone: 'UTC', paused: true });
+  const addressOf = (member: string) => ({ host: `${member}.${book}-members.${namespace}.svc`, port: PEER_PORT });
+  const keysFor = (pins: ReadonlySet<string>) => ({ ...key, isPeer: (pin: string) => pins.has(pin) });
   const service = BackupService.start({
     clock,
     log,
@@ -69,10 +73,8 @@ async function run(flags: RunFlags): Promise<void> {
     retentionMs: retentionDays * DAY_MS,
     verifies: verify === 'true',
     leases: new BookLeases({ client, clock, namespace, book, pod, pin: key.pin }),
-    connect: (member, entry, pins) => {
-      const address = { host: `${member}.${book}-members.${namespace}.svc`, port: PEER_PORT };
-      return openLog({ ...key, isPeer: (pin) => pins.has(pin) }, address, entry);
-    },
+    connect: (member, entry, pins) => openLog(keysFor(pins), addressOf(member), entry),
+    openRenewal: (member, pins) => openRenewal(keysFor(pins), addressOf(member)).then(sendRenewal),
     dueAfter: (timeMs) => cron.nextRun(new Date(timeMs))?.getTime() ?? Number.POSITIVE_INFINITY,
     metrics: createMetrics(backupMetrics, registry),
   });

@@ -38,7 +38,7 @@ export async function protectedRestore(source: Archive, request: RestoreRequest)
 /** Applies the safety stops of the promoted order books that a restore in place undoes, and returns their report. */
 async function keepStopsOfUndone(exchange: Exchange, replaced: Archive): Promise<string[]> {
   // An order book that was never replaced must not depend on its ownership record.
-  if ((await replaced.fence.notes.promotions()) === 0) return [];
+  if ((await replaced.fence.inspect()).promotions === 0) return [];
   const { undone = [] } = entryOf(await replaced.ownership.read(), replaced.path) ?? {};
   const report: string[] = [];
   let isChecked = undone.length > 0;

@@ -175,21 +175,21 @@ for (const { name, start, tags } of [
       const flags = flagsOf('promotion');
       const { book, order } = await backUp(flags);
       const latest = digest(book.exchange);
-      await archiveIn(flags).fence.notes.record({ stop: { id: 'pause', sequence: book.exchange.sequence } });
+      const stop = { id: 'pause', sequence: book.exchange.sequence, hasEnded: false };
+      await archiveIn(flags).fence.update(() => ({ stop }));
       const standby = new Standby({
         clock: systemClock,
         log,
         archive: archiveIn(flags),
         recoveryId: 'first-request',
         ownFolder: 'dr/spot/first',
-        report: async () => ({ isPromotionRequested: true, shape: undefined }),
+        report: async () => ({ isPromotionRequested: true, mayPromoteUnconfirmed: true, shape: undefined }),
       });
       expect(digest((await standby.untilPromoted()).exchange)).toBe(latest);
       const fenced = { code: 'SLUICE_BACKUP_FENCED' };
       expect(await archiveIn(flags).fence.acquire('second-request')).toBe(false);
       await expect(order()).rejects.toMatchObject(fenced);
       expect((await archiveIn(flags).fence.inspect()).successor).toEqual({ folder: 'dr/spot/first', sequence: 5 });
-      await targetOf(flags).remove('trading/spot/uid/fenced');
       const rebuilt = admitFirstStart(archiveIn(flags).sibling('rebuilt'), {});
       await expect(rebuilt).rejects.toMatchObject({ conflict: { type: 'EarlierHistory', folder: 'dr/spot/first' } });
     });
@@ -200,7 +200,7 @@ for (const { name, start, tags } of [
       const outcomes = await Promise.allSettled(archives.map((archive) => admitFirstStart(archive, {})));
       const admitted = archives.filter((_, index) => outcomes[index]?.status === 'fulfilled');
       const { ownership } = archiveIn(flags);
-      for (let renewal = 0; renewal < 4; renewal++) await ownership.renew();
+      for (let renewal = 0; renewal < 4; renewal++) await ownership.rewrite();
       expect(admitted).toHaveLength(1);
       expect((await ownership.read()).histories).toMatchObject([{ folder: admitted[0]?.path, epoch: 1 }]);
       expect(await namesIn(targetOf(flags), 'trading/spot/')).toHaveLength(3);

@@ -82,9 +82,22 @@ async function backUp(target: Target, uid: string) {
 test('a bucket grants the fence to one of several standbys', async () => {
   const fenceIn = (flags: TargetFlags) => archiveOf(targetOf(flags), { namespace: 'dr', book: 'spot' }, 'uid').fence;
   const flags = bucket(`${S3_BUCKET}/fencing`);
-  await fenceIn(flags).verifyTarget();
   const outcomes = await Promise.all(['a', 'b', 'c'].map((owner) => fenceIn(flags).acquire(owner)));
   expect(outcomes.toSorted()).toEqual([false, false, true]);
+});
+
+test.for([
+  [409, 'ConditionalRequestConflict', 'SLUICE_BACKUP_UNAVAILABLE'],
+  [500, 'InternalError', 'SLUICE_BACKUP_UNAVAILABLE'],
+  [501, 'NotImplemented', 'SLUICE_BACKUP_NO_CONDITIONAL_WRITES'],
+] as const)('a conditional write that gets %i %s fails with %s', async ([status, name, code], { onTestFinished }) => {
+  const server = createServer((request, response) =>
+    request.resume().on('end', () => response.writeHead(status).end(`<Error><Code>${name}</Code></Error>`)),
+  );
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => server.close().closeAllConnections());
+  const target = targetOf({ ...bucket(), endpoint: `http://127.0.0.1:${(server.address() as AddressInfo).port}` });
+  await expect(target.create?.('object', Buffer.from('x'))).rejects.toMatchObject({ code });
 });
 
 test('a bucket lists more than one page', async () => {

@@ -1,3 +1,6 @@
+import { CodedError } from '@sluice/kit';
+import { errors } from '../errors.ts';
+
 export interface StoredObject {
   /** The object's name, relative to the listed directory. */
   readonly name: string;
@@ -24,7 +27,7 @@ export interface Target {
   write(name: string, content: Uint8Array): Promise<void>;
   /**
    * Writes an object unless it exists, as one atomic step, and resolves to whether it did. Absent for a target that
-   * two clusters cannot share.
+   * two clusters cannot share. Rejects with `unconditional` if the store reports that it lacks the condition.
    */
   create?(name: string, content: Uint8Array): Promise<boolean>;
   /** Deletes the object. Succeeds even if it does not exist. */
@@ -33,3 +36,8 @@ export interface Target {
 
 /** The maximum number of objects in one page of a listing. */
 export const PAGE_OBJECTS = 1_000;
+
+export function unconditional({ description }: Target): CodedError {
+  const message = `${description} does not support conditional writes (If-None-Match), which a promotion needs. Back up to a store that does.`;
+  return new CodedError(errors.backupUnconditional, message);
+}

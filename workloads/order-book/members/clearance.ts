@@ -20,7 +20,7 @@ const PATIENCE_MS = 60_000;
 
 /**
  * A member's permission to accept commands, which it gets from a recent check that no standby has been promoted. With a
- * timeout, the permission expires unless further checks renew it.
+ * timeout, the permission expires unless the backup pod renews the lease in the backup target.
  */
 export class Clearance {
   private readonly clock: Clock;
@@ -44,7 +44,7 @@ export class Clearance {
 
   /** Returns the request to send to the backup pod now, if any. */
   request(): string | undefined {
-    if (this.expiresMs === Number.POSITIVE_INFINITY) return undefined;
+    if (this.isGranted) return undefined;
     const nowMs = this.clock.monotonic();
     this.waitingSinceMs ??= nowMs;
     for (const [id, sentMs] of this.requests) if (nowMs - sentMs > RESPONSE_MS) this.requests.delete(id);
@@ -59,9 +59,18 @@ export class Clearance {
     const timeoutMs = seconds === undefined ? undefined : 1_000 * seconds;
     if (timeoutMs === this.timeoutMs) return;
     this.timeoutMs = timeoutMs;
-    if (!this.isGranted) this.revoke();
-    else if (timeoutMs === undefined) this.expiresMs = Number.POSITIVE_INFINITY;
-    else this.expiresMs = Math.min(this.expiresMs ?? 0, this.clock.monotonic() + timeoutMs);
+    if (this.expiresMs === undefined) return;
+    this.expiresMs =
+      timeoutMs === undefined ? Number.POSITIVE_INFINITY : Math.min(this.expiresMs, this.clock.monotonic() + timeoutMs);
+  }
+
+  /**
+   * Call it before the backup pod starts a renewal, and call the result with the timeout that this renewal has
+   * recorded. It extends only a clearance that a check has granted.
+   */
+  awaitRenewal(): (seconds: number) => void {
+    const sinceMs = this.clock.monotonic();
+    return (seconds) => this.expiresMs !== undefined && this.extend(sinceMs, seconds);
   }
 
   /** Grants clearance without a check, unless it would expire. */
@@ -80,13 +89,16 @@ export class Clearance {
     const nowMs = this.clock.monotonic();
     const recent = [...this.requests].filter(([, sentMs]) => nowMs - sentMs <= RESPONSE_MS);
     const [, checkedMs] = recent.findLast(([id]) => check?.requests.includes(id)) ?? [];
-    if (checkedMs !== undefined && this.timeoutMs !== undefined) {
-      // A standby waits only for the timeout that the backup pod has recorded in the target.
-      const recordedMs = 1_000 * (check?.writer?.timeoutSeconds ?? Number.POSITIVE_INFINITY);
-      this.expiresMs = checkedMs + Math.min(this.timeoutMs, recordedMs);
-    }
+    if (checkedMs !== undefined) this.extend(checkedMs, check?.writer?.timeoutSeconds);
     const hasFailed = recent.some(([id]) => failedRequests.includes(id));
     const isUnanswered = nowMs - (this.waitingSinceMs ?? nowMs) >= PATIENCE_MS;
     if (checkedMs !== undefined || isPeerCleared || (!needsCheck && (hasFailed || isUnanswered))) this.waive();
+  }
+
+  /** A standby waits only for the timeout that the backup pod has recorded in the target. */
+  private extend(sinceMs: number, recordedSeconds: number | undefined): void {
+    if (this.timeoutMs === undefined) return;
+    const timeoutMs = Math.min(this.timeoutMs, 1_000 * (recordedSeconds || Number.POSITIVE_INFINITY));
+    this.expiresMs = Math.max(this.expiresMs ?? 0, sinceMs + timeoutMs);
   }
 }

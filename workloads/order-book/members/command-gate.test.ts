@@ -23,8 +23,7 @@ const view: GateView = {
 
 /** Returns the backup pod's response to the gate's current request. */
 function checked(gate: CommandGate, more: Partial<FenceCheck> = {}) {
-  const { checkRequest, renewalRequest } = gate.report(0);
-  return { check: { ...check, requests: [checkRequest ?? renewalRequest ?? ''], ...more } };
+  return { check: { ...check, requests: [gate.report(0).checkRequest ?? ''], ...more } };
 }
 
 /** Returns a function that starts a process on a volume whose previous process passed a check, and then saw `last`. */
@@ -102,16 +101,35 @@ test('a pause survives a restart, is confirmed only when no command is in flight
 });
 
 test('with a fence timeout, clearance lasts from the request until the timeout, also after a restart', async () => {
-  const strict = { ...view, fenceTimeoutSeconds: 600 };
+  const strict = { ...view, check: { ...check, hasStandby: true }, fenceTimeoutSeconds: 600 };
   const { start, clock } = await volumeAfter(strict);
   const gate = start();
   gate.observeOutage();
   expect(gate.rejection()?.code).toBe('SLUICE_STOPPING');
   // The backup target still records an earlier, shorter timeout.
-  const response = checked(gate, { writer: { timeoutSeconds: 60, isFollowed: true, isSuperseded: false } });
+  const response = checked(gate, {
+    hasStandby: true,
+    writer: { timeoutSeconds: 60, isFollowed: true, isSuperseded: false },
+  });
   await clock.advance(20_000);
   await gate.observe({ ...strict, ...response });
   await clock.advance(39_000);
+  expect(gate.rejection()).toBeUndefined();
+  await clock.advance(1_000);
+  expect(gate.rejection()?.code).toBe('SLUICE_STOPPING');
+});
+
+test('a renewal counts from the start of its connection, and clears no member that has not been checked', async () => {
+  const { start, clock } = await volumeAfter({ check: { ...check, hasStandby: true } });
+  const gate = start();
+  gate.awaitRenewal()(60);
+  expect(gate.rejection()?.code).toBe('SLUICE_STOPPING');
+  await gate.observe({ ...view, ...checked(gate, { hasStandby: true }) });
+  await clock.advance(10_000);
+  const renew = gate.awaitRenewal();
+  await clock.advance(59_000);
+  expect(gate.rejection()?.code).toBe('SLUICE_STOPPING');
+  renew(60);
   expect(gate.rejection()).toBeUndefined();
   await clock.advance(1_000);
   expect(gate.rejection()?.code).toBe('SLUICE_STOPPING');
@@ -139,9 +157,9 @@ test('an empty book serves nothing until it is admitted, even if the check fails
 
 test('a running member stops while the target has lost the history that a standby followed', async () => {
   const gate = (await volumeAfter({ check: { ...check, hasStandby: true } })).start();
-  await gate.observe({ ...view, isPeerCleared: true });
+  await gate.observe({ ...view, ...checked(gate, { hasStandby: true }) });
   expect(gate.rejection()).toBeUndefined();
-  await gate.observe({ ...view, isPeerCleared: true, isHistoryLost: true });
+  await gate.observe({ ...view, isPeerCleared: true, hasConflict: true });
   expect(gate.rejection()?.code).toBe('SLUICE_STOPPING');
   await gate.observe({ ...view, ...checked(gate) });
   expect(gate.rejection()).toBeUndefined();

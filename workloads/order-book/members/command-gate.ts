@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import { DEFAULT_FENCE_TIMEOUT_SECONDS } from '@sluice/contract';
 import { CodedError } from '@sluice/kit';
 import type { Clock } from '@sluice/runtime/clock';
 import type { Logger } from '@sluice/runtime/telemetry';
@@ -20,8 +21,10 @@ export interface GateView extends Omit<ClearanceView, 'needsCheck'> {
   readonly mayHaveHistory: boolean;
   /** Whether the data comes from `spec.bootstrap`, which may name an outdated restore point. */
   readonly isBootstrapped?: boolean;
-  /** Whether the backup target has lost what would show that the standby was promoted. */
-  readonly isHistoryLost?: boolean;
+  /** Whether the backup target contradicts the data, or has lost what would show that the standby was promoted. */
+  readonly hasConflict?: boolean;
+  /** Whether a running member knows of a standby, which matters while the backup Lease has no check. */
+  readonly hasStandby?: boolean;
   /** The location of a fenced history that the data belongs to. */
   readonly fence: string | undefined;
   readonly fenceTimeoutSeconds: number | undefined;
@@ -38,8 +41,8 @@ export interface GateReport {
   readonly fencedLocation: string | undefined;
   /** Set while this member rejects commands until the fences have been checked. */
   readonly checkRequest: string | undefined;
-  /** Set while this member accepts commands, and needs a further check to go on. */
-  readonly renewalRequest: string | undefined;
+  /** Set while the volume records a standby. */
+  readonly fenceTimeoutSeconds: number | undefined;
   /** The transition and the last command, once this member rejects commands and has none in flight. */
   readonly paused: { readonly id: string; readonly sequence: bigint } | undefined;
 }
@@ -83,7 +86,7 @@ export class CommandGate {
     this.storedPause = this.pause.text;
     this.bootstrapped = open(BOOTSTRAP_MARKER);
     this.timeout = open('fence-timeout');
-    this.clearance.setTimeout(Number(this.timeout.text) || undefined);
+    this.applyTimeout();
   }
 
   /** Whether the gate needs no exchange with the Leases before the member's next regular report. */
@@ -138,7 +141,7 @@ export class CommandGate {
       knowsStandby: this.lineage.hasStandby,
       fencedLocation: this.fence.location,
       checkRequest: clearance.isGranted ? undefined : request,
-      renewalRequest: clearance.isGranted ? request : undefined,
+      fenceTimeoutSeconds: this.lineage.hasStandby ? this.timeoutSeconds : undefined,
       paused: id !== undefined && isPaused ? { id, sequence: BigInt(sequence) } : undefined,
     };
   }
@@ -147,14 +150,14 @@ export class CommandGate {
     const { lineage, clearance } = this;
     const { check, pause, fenceTimeoutSeconds } = view;
     await this.fence.observe(view.fence);
-    if (pause !== undefined || (view.isHistoryLost === true && clearance.isGranted)) clearance.revoke();
+    if (pause !== undefined || (view.hasConflict === true && clearance.isGranted)) clearance.revoke();
     await this.pause.set(pause);
     this.storedPause = pause;
     await this.timeout.set(fenceTimeoutSeconds?.toString());
-    clearance.setTimeout(fenceTimeoutSeconds);
     if (view.isBootstrapped === true && !this.hasHistory) await this.bootstrapped.set('true');
     this.view = view;
     this.isCutOff = false;
+    this.applyTimeout();
     this.seekClearance();
     if (clearance.isGranted && this.sequencer !== undefined) this.hasBeenCleared = true;
     if (this.hasHistory) await this.bootstrapped.set(undefined);
@@ -162,6 +165,16 @@ export class CommandGate {
     // A volume can be replaced while the members reject commands, and the new one must not forget the histories.
     const isNewVolume = view.mayHaveHistory && lineage.folders.length === 0;
     if (check !== undefined && (clearance.isGranted || isNewVolume)) await lineage.record(check);
+    this.applyTimeout();
+  }
+
+  /** See `Clearance.awaitRenewal`. */
+  awaitRenewal(): (seconds: number) => void {
+    const extend = this.clearance.awaitRenewal();
+    return (seconds) => {
+      extend(seconds);
+      this.seekClearance();
+    };
   }
 
   /** Handles a failure to reach the API server, which leaves the member without a way to request a check. */
@@ -170,13 +183,27 @@ export class CommandGate {
     this.seekClearance();
   }
 
+  /** An order book without a standby never stops for its backup target. */
+  private applyTimeout(): void {
+    const hasTimeout = this.hasStandby && !this.mayRunWithoutBackups && this.timeoutSeconds > 0;
+    this.clearance.setTimeout(hasTimeout ? this.timeoutSeconds : undefined);
+  }
+
+  private get timeoutSeconds(): number {
+    return Number(this.timeout.text ?? DEFAULT_FENCE_TIMEOUT_SECONDS);
+  }
+
+  private get hasStandby(): boolean {
+    return this.lineage.hasStandby || this.view?.hasStandby === true || this.view?.check?.hasStandby === true;
+  }
+
   private seekClearance(): void {
     const { lineage, clearance, view } = this;
-    if (this.pause.text !== undefined || view?.isHistoryLost === true) return;
+    if (this.pause.text !== undefined || view?.hasConflict === true) return;
     if (this.mayRunWithoutBackups) clearance.waive();
     if (this.sequencer === undefined) return;
     const isRecreated = view !== undefined && lineage.hasOtherOwner(view.ownerUid);
-    const needsCheck = lineage.hasStandby || view?.check?.hasStandby === true || isRecreated || this.isFirstStart;
+    const needsCheck = this.hasStandby || isRecreated || this.isFirstStart;
     // No standby can be promoted from a history that has no backups yet.
     const isNewHistory = lineage.folders.length === 0 && view?.mayHaveHistory === false;
     if (!needsCheck && (this.isCutOff || isNewHistory)) clearance.waive();

@@ -11,7 +11,9 @@ export interface GateLeases {
 }
 
 export function gateView({ leader, backup, peers, runningPeers }: GateLeases): GateView {
-  const { backupLease, bootstrappedFrom, isBackupRemoved, pause, fenceTimeoutSeconds } = leaderDirectives.read(leader);
+  const directives = leaderDirectives.read(leader);
+  const { backupLease, bootstrappedFrom, isBackupRemoved, pause } = directives;
+  const { conflict } = backupReport.read(backup);
   const { fenceCheck: check, isFenced: isPresent, fenceLocation: location, failedRequests } = backupReport.read(backup);
   const hasBackedUp = backupReport.has(backup, 'range') || (check?.folders.length ?? 0) > 1;
   return {
@@ -21,13 +23,14 @@ export function gateView({ leader, backup, peers, runningPeers }: GateLeases): G
     mayHaveHistory: backup === undefined || hasBackedUp || peers.some(hasLineage),
     // A member that copies its data from a peer takes over what that peer knows about its origin.
     isBootstrapped: bootstrappedFrom !== undefined || isFirstStartOf(peers),
-    isHistoryLost: backupReport.read(backup).conflict?.type === 'HistoryLost',
+    hasConflict: conflict?.type === 'HistoryLost' || conflict?.data !== undefined,
+    hasStandby: runningPeers.some((peer) => memberReport.read(peer).knowsStandby === true),
     check,
     failedRequests: failedRequests ?? [],
     // A peer that a fence has stopped is cleared too, but the same report then stops this member.
     isPeerCleared: backup !== undefined && runningPeers.some(isCleared),
     fence: isPresent === true ? location : (check?.writer?.replacedLocation ?? fenceOf(runningPeers)),
-    fenceTimeoutSeconds,
+    fenceTimeoutSeconds: directives.isFenceTimeoutOff === true ? 0 : directives.fenceTimeoutSeconds,
     pause,
   };
 }

@@ -162,7 +162,7 @@ export class MemberRegistry {
     const { pod, clock } = this.options;
     const read = await this.latest(pod);
     const { gate, logId, hasForeignLog, logPosition, knownVoters, fsyncMs, divergedAt, ...others } = own;
-    const { lineage, hasOwnData, knowsStandby, fencedLocation, checkRequest, renewalRequest, paused } = gate ?? {};
+    const { lineage, hasOwnData, knowsStandby, fencedLocation, checkRequest, fenceTimeoutSeconds, paused } = gate ?? {};
     // Name every optional field, so that an undefined one clears the value that was reported before.
     const annotations = memberReport.write({
       ...others,
@@ -177,7 +177,8 @@ export class MemberRegistry {
       knowsStandby,
       fencedLocation,
       checkRequest,
-      renewalRequest,
+      renewalRequest: undefined,
+      fenceTimeoutSeconds,
       paused,
     });
     const next = { metadata: { annotations: { ...read.metadata.annotations, ...annotations } } };

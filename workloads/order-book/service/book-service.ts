@@ -37,6 +37,7 @@ import type { CommandGate } from '../members/command-gate.ts';
 import type { LeaderRoute } from '../members/forwarding/leader-route.ts';
 import { connectToLeader } from '../members/forwarding/tunnel.ts';
 import { LogReader } from '../members/log-reader.ts';
+import { receiveRenewal } from '../members/renewal.ts';
 import type { BookMetrics } from '../metrics.ts';
 import type { PageMode } from '../page/routes.ts';
 import { Publication, type PublicationOptions, type PublicationReport } from '../publishing/publication.ts';
@@ -111,7 +112,7 @@ export interface MemberOptions {
    */
   readonly peers?: MemberPeers;
   /** Stops the order book from accepting commands, for example after a standby has been promoted. */
-  readonly gate?: Pick<CommandGate, 'attach' | 'rejection' | 'readRejection' | 'opened'>;
+  readonly gate?: Pick<CommandGate, 'attach' | 'rejection' | 'readRejection' | 'opened' | 'awaitRenewal'>;
 }
 
 interface MemberPeers extends Pick<LeaderRoute, 'keys' | 'hostOf'> {
@@ -267,12 +268,14 @@ async function start(options: BookServiceOptions, health: Health, stopSteps: Shu
   }
   if (adminSocket !== undefined) stopSteps.unshift(await openAdminSocket(app, adminSocket, registry));
   if (member?.peers !== undefined) {
+    const { gate } = member;
     const onTunnel = binary?.takeTunnel;
     const reader = new LogReader(member.logSocket);
     const onReader = (socket: Socket, after: number): void => reader.take(socket, after);
     const peerPort = await openPeerPort(app, {
       ...{ host, registry, onReader },
       ...member.peers,
+      ...(gate && { onRenewal: (socket: Socket) => receiveRenewal(socket, gate.awaitRenewal()) }),
       ...(onTunnel && { onTunnel }),
       ...(forwarding && { onLink: forwarding.onLink }),
     });

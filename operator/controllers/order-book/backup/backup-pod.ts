@@ -101,12 +101,21 @@ export function backupChildren(book: OrderBook, input: BackupInput): PlannedAppl
 }
 
 /**
- * Plans the deletion of a backup pod that is outdated and not ready. The StatefulSet controller does not replace such a
- * pod, so a corrected `spec.backup` would never reach it.
+ * Plans the deletion of a backup pod that the StatefulSet controller does not replace. A corrected `spec.backup` would
+ * never reach one that is outdated and not ready, and one on a lost node would never renew the lease again.
  */
 export function stuckBackupPod(live: StatefulSet | undefined, pod: Pod | undefined): PlannedDelete[] {
   if (live === undefined || pod === undefined || isServing(pod)) return [];
+  if (isOnLostNode(pod)) return [{ resource: Pod, object: pod, belongs: { through: live }, gracePeriodSeconds: 0 }];
   return outdatedPods(live, [pod]).map((object) => ({ resource: Pod, object, belongs: { through: live } }));
+}
+
+/** Kubernetes clears only `Ready` when a node stops reporting. A pod with a backup volume could not move anyway. */
+function isOnLostNode({ spec, status }: Pod): boolean {
+  const statusOf = (type: string): string | undefined => status?.conditions?.find((one) => one.type === type)?.status;
+  const hasClaim = spec?.volumes?.some(({ persistentVolumeClaim }) => persistentVolumeClaim !== undefined) === true;
+  const isGated = (spec?.readinessGates ?? []).length > 0;
+  return statusOf('Ready') === 'False' && statusOf('ContainersReady') === 'True' && !hasClaim && !isGated;
 }
 
 /**

@@ -26,9 +26,9 @@ export async function observeBackup(ctx: ReconcileContext, book: OrderBook): Pro
     return found !== undefined && isOwn(book, found) ? found : undefined;
   };
   const statefulSet = own(StatefulSet);
-  const { replicas = 0, readyReplicas = 0, updatedReplicas = 0 } = statefulSet?.status ?? {};
+  const { replicas = 0, readyReplicas = 0 } = statefulSet?.status ?? {};
   const podKey = { namespace, name: memberName(backupName(name), 0) };
-  const mayBeStuck = replicas > 0 && readyReplicas === 0 && updatedReplicas === 0;
+  const mayBeStuck = replicas > 0 && readyReplicas === 0;
   const backedUp = book.status?.conditions?.find(({ type }) => type === 'BackedUp');
   return {
     statefulSet,

@@ -20,6 +20,7 @@ import type { EffectiveBook, Observed } from '../observed.ts';
 export function conflictOf({ book, lease, members, backup }: Observed): OwnershipConflict | undefined {
   const { conflict } = backupReport.read(backup.lease);
   if (book.spec.backup === undefined || conflict?.type !== 'EarlierHistory') return book.spec.backup && conflict;
+  if (conflict.data !== undefined) return conflict;
   // A choice deletes the volumes, so the members must report that they have never accepted a command. A fenced order book
   // that has lost all commands cannot report that, and cannot be demoted either.
   const { found, fencedLocation } = leaderReport.read(lease);
@@ -35,7 +36,7 @@ export function currentChoice(observed: Observed): (HistoryChoice & { readonly f
   if (conflict === undefined || choice === undefined) return undefined;
   const chosen = [conflict, ...(conflict.others ?? [])].find(({ folder }) => posix.basename(folder) === choice.uid);
   const isAllowed =
-    chosen !== undefined && actionsFor(observed, { ...chosen, type: conflict.type }).includes(choice.action);
+    chosen !== undefined && actionsFor(observed, { ...conflict, lastTime: chosen.lastTime }).includes(choice.action);
   return isAllowed ? { ...choice, folder: chosen.folder } : undefined;
 }
 
@@ -60,7 +61,7 @@ export function lostHistory(observed: Observed): Explanation | undefined {
 }
 
 export function explainConflict(observed: Observed, conflict: OwnershipConflict): Explanation {
-  const { type, folder, lastTime } = conflict;
+  const { type, folder, lastTime, isLive, data } = conflict;
   const { name, namespace } = observed.book.metadata;
   const key = bookRequests.keyOf('earlierHistory');
   const command = (action: HistoryChoice['action']): string =>
@@ -70,15 +71,25 @@ export function explainConflict(observed: Observed, conflict: OwnershipConflict)
     const message = `The order book rejects commands, because a standby has followed ${folder}, and the backup target no longer has that history or its ownership record. Check that spec.backup.target is unchanged. If the standby was promoted, delete this order book and its PersistentVolumeClaims, and recreate it as a standby. If it was not, delete the standby and run: ${command('new')}\nTo undo the promotion of an order book that no longer exists, run: ${undo}`;
     return { reason: type, message: truncateMessage(message) };
   }
+  const start = observed.book.spec.bootstrap === undefined ? 'start empty' : 'start from spec.bootstrap';
   const offers = {
-    restore: 'To continue it here, which stops its writer if that still backs up there',
+    restore: 'To continue it here, if its order book is stopped for good',
     standby: 'To follow it as a standby',
-    new: `To start ${observed.book.spec.bootstrap === undefined ? 'empty' : 'from spec.bootstrap'} anyway, which issues the same IDs again`,
+    new: `To ${data === undefined ? start : 'keep the data on the volumes'} anyway, which issues the same IDs again`,
   };
+  const cause =
+    data === 'Behind' ? 'its volumes end before their backups do' : 'its name has another history in the backup target';
   const state =
     lastTime === undefined ? 'which has no backups there that can be continued' : `last backed up at ${lastTime}`;
-  const found = `The order book accepts no orders, because its name has another history in the backup target: ${folder}, ${state}.`;
-  const choices = actionsFor(observed, conflict).map((action) => `${offers[action]}: ${command(action)}`);
+  const writer = isLive === true ? ' Its order book was running within the last minute.' : '';
+  const found = `The order book accepts no orders, because ${cause}: ${folder}, ${state}.${writer}`;
+  // The standby would refuse to take over a live history.
+  const actions = actionsFor(observed, conflict).filter((action) => action !== 'restore' || isLive !== true);
+  const choices = actions.map((action) => `${offers[action]}: ${command(action)}`);
+  if (data === 'Unrelated')
+    choices.unshift(
+      'To give up the data on the volumes, delete this order book and its PersistentVolumeClaims, and apply its manifest again to choose a history.',
+    );
   const others = (conflict.others ?? []).map(
     (one) => `${posix.basename(one.folder)} (${one.lastTime ?? 'no backups'})`,
   );
@@ -90,7 +101,8 @@ export function undoCommand({ metadata: { name, namespace } }: OrderBook, sequen
   return `kubectl sluice backup restore ${name} -n ${namespace} --in-place --to-sequence ${sequence} --force`;
 }
 
-function actionsFor({ book }: Observed, { type, lastTime }: OwnershipConflict): HistoryChoice['action'][] {
-  if (type === 'HistoryLost' || lastTime === undefined) return ['new'];
+function actionsFor({ book }: Observed, { type, lastTime, data }: OwnershipConflict): HistoryChoice['action'][] {
+  // The other choices delete the volumes, which must hold nothing that the backups lack.
+  if (type === 'HistoryLost' || lastTime === undefined || data === 'Unrelated') return ['new'];
   return objectStoreUrl(book.spec.backup?.target) === undefined ? ['restore', 'new'] : ['restore', 'standby', 'new'];
 }

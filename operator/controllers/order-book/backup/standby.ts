@@ -13,6 +13,7 @@ import { truncateMessage } from '../../sanitize-text.ts';
 import type { Explanation } from '../lifecycle/explanation.ts';
 import { readReport } from '../members/members.ts';
 import type { Effective, Observed } from '../observed.ts';
+import { runsPreviousRelease } from '../previous-release.ts';
 import { dataShapeOf } from '../trading/data-shape.ts';
 import { conflictOf, explainConflict, takesOver, undoCommand } from './ownership.ts';
 import {
@@ -32,7 +33,7 @@ const STALE_MS = 300_000;
 const RECREATE =
   'If the primary has another target or an unrelated history now, delete this order book and recreate it as a standby.';
 const AFTER_FENCE =
-  'The primary is fenced, so the promotion cannot be withdrawn. If the primary has a fence timeout, the standby waits that long before it starts.';
+  'The primary is fenced, so the promotion cannot be withdrawn. The standby starts when the lease of the primary has expired.';
 
 export interface StandbyState extends Explanation {
   /** The state that the standby has reached. */
@@ -57,21 +58,26 @@ export function assessStandby(
   const { standby } = leaderReport.read(lease);
   // Ignore a report about an earlier `spec.bootstrap`.
   const report = standby?.recoveryId === recoveryId(book) ? standby : undefined;
-  const { position: reached, problem, hasFence = false, isUnconfirmed = false } = report ?? {};
+  const { position: reached, problem, hasFence = false, isUnconfirmed = false, isRefused = false } = report ?? {};
   // A first volume that is lost just after the promotion repeats it, which needs a request if the fence is missing.
   const followsAgain = pods.some(isRecovering) && !hasFence && (reached ?? problem) !== undefined;
   if (recovery.status?.phase === 'Completed' && !followsAgain) return undefined;
   const position = restoredIn(reached);
   const obstacle = hasFence ? undefined : (failedCheck() ?? hibernationObstacle(book));
-  const { promote, promoteUnconfirmed } = bookRequests.read(book);
+  const { promote, promoteUnconfirmed, removeFence } = bookRequests.read(book);
   const isRelayed = (promote === uid || takesOver(book)) && obstacle === undefined;
-  const hasConsent = isRelayed && (promoteUnconfirmed === uid || takesOver(book));
+  const isForced = isRelayed && promoteUnconfirmed === uid;
+  const hasConsent = isForced || (isRelayed && takesOver(book));
+  const staysRefused = isRelayed && isRefused && !isForced;
   const annotations = leaderDirectives.write({
     promote: isRelayed ? uid : undefined,
     mayPromoteUnconfirmed: hasConsent || undefined,
+    isPromotionForced: isForced || undefined,
+    removedFence: removeFence,
     shape: dataShapeOf(book),
   });
-  const isPromoting = hasFence || (isRelayed && problem === undefined && (hasConsent || !isUnconfirmed));
+  const isPromoting =
+    hasFence || (isRelayed && !staysRefused && problem === undefined && (hasConsent || !isUnconfirmed));
   const state = (reason: string, message: string): StandbyState => ({
     reason,
     message,
@@ -88,7 +94,8 @@ export function assessStandby(
   if (obstacle !== undefined)
     return state('StandbyFails', truncateMessage(`The standby cannot be promoted. ${obstacle}`));
   if (hasFence) return state('Promoting', AFTER_FENCE);
-  if (isPromoting) return state('Promoting', 'Fencing the primary and restoring its last backups.');
+  if (staysRefused) return state('PromotionRefused', refused(book));
+  if (isPromoting) return state('Promoting', 'Waiting for the lease of the primary to expire.');
   if (position?.time === undefined)
     return state('Progressing', 'Reading the backups of the primary, and waiting for its acknowledgement.');
   if (isUnconfirmed) return state('StandbyUnconfirmed', unconfirmed(book));
@@ -100,10 +107,16 @@ export function assessStandby(
   return state('Standby', 'The standby follows the backups of its primary and accepts no orders.');
 }
 
+function refused(book: Effective['book']): string {
+  const { name, namespace } = book.metadata;
+  const request = bookRequests.keyOf(takesOver(book) ? 'earlierHistory' : 'promote');
+  return `The promotion was refused, because the primary was still running. To switch over without losing an order, first run in the cluster of the primary: kubectl sluice book demote ${name}\nTo stop the primary and lose its latest orders, run: kubectl sluice book promote ${name} -n ${namespace} --force\nOtherwise remove the annotation ${request}, if it is still set.`;
+}
+
 function unconfirmed(book: OrderBook): string {
   const { name, namespace } = book.metadata;
   const consent = `${bookRequests.keyOf('promoteUnconfirmed')}=${currentHistory(book)}`;
-  return `The primary has not acknowledged this standby, so a promotion cannot be relied on to stop it. Check that the primary is running, and that both sites use the same bucket and not a replica. ${RECREATE} If the primary is stopped for good, run: kubectl sluice book promote ${name} -n ${namespace} --force (which also sets ${consent})`;
+  return `The primary has not acknowledged this standby, so a promotion cannot be relied on to stop it. Check that the primary is running, that both sites have version 1.1 or later, and that they use the same bucket and not a replica. ${RECREATE} If the primary is stopped for good, run: kubectl sluice book promote ${name} -n ${namespace} --force (which also sets ${consent})`;
 }
 
 function hibernationObstacle(book: OrderBook): string | undefined {
@@ -140,8 +153,15 @@ export function fenced(observed: Observed, lackData: boolean): Explanation | und
   const isAhead = BigInt(readReport(lease)?.sequence ?? 0) > taken;
   const demotion = isAhead ? 'For the steps to make it a standby' : 'To make it a standby';
   const missing = isAhead ? ` Its volumes hold the only copy of the commands after ${taken}.` : '';
-  const message = `The order book rejects all commands, because ${cause} its backups, ${location}.${missing} If its successor no longer exists, delete the object "fenced" there, and this message then shows how to resume. ${demotion}, run: kubectl sluice book demote ${name} -n ${namespace}`;
+  const message = `The order book rejects all commands, because ${cause} its backups, ${location}.${missing} If its successor no longer exists, ${howToRemoveFence(observed)}, and this message then shows how to resume. ${demotion}, run: kubectl sluice book demote ${name} -n ${namespace}`;
   return { reason: 'Fenced', message: truncateMessage(message) };
+}
+
+export function howToRemoveFence({ book, backup }: Observed): string {
+  if (runsPreviousRelease(book)) return 'upgrade this one';
+  const id = backupReport.read(backup.lease).fenceCheck?.writer?.fenceId;
+  if (id === undefined) return 'wait until the backup pod has read the fence';
+  return `set the annotation ${bookRequests.keyOf('removeFence')}=${id}`;
 }
 
 function fenceMissing(book: OrderBook, location: string, sequence: string): Explanation {
@@ -158,7 +178,7 @@ export function checkingFence(observed: Observed, leader: string): Explanation |
   const { book, members, backup } = observed;
   const own = members.find(({ metadata }) => metadata.name === leader);
   // A leader that is still paused for a withdrawn request needs a check next.
-  const { checkRequest, paused, hasOwnData, knowsStandby } = memberReport.read(own);
+  const { checkRequest, paused, hasOwnData, knowsStandby, fenceTimeoutSeconds } = memberReport.read(own);
   if (book.spec.backup === undefined && checkRequest !== undefined && knowsStandby === true) {
     const message =
       'The order book rejects commands, because a standby has followed the data on its volumes, and it has no spec.backup in which to see a promotion. Set spec.backup.target back. You can remove it afterward.';
@@ -170,7 +190,10 @@ export function checkingFence(observed: Observed, leader: string): Explanation |
   const fact = hasOwnData === false ? 'its name has no earlier history' : 'no standby was promoted';
   const waiting = `The order book rejects commands until its backup pod has checked that ${fact}.`;
   const condition = hasOwnData === false ? fact : 'no standby was or will be promoted';
-  const remedy = ` The backup pod cannot reach the backup target; see the BackedUp condition. To accept orders without the check, make sure that ${condition}, and remove spec.backup.`;
+  const step = fenceTimeoutSeconds
+    ? 'set spec.backup.fenceTimeoutSeconds to 0, or remove spec.backup if a member has restarted'
+    : 'remove spec.backup';
+  const remedy = ` That check fails; see the BackedUp condition. To accept orders without the check, make sure that ${condition}, and ${step}.`;
   const hasFailed = backupReport.read(backup.lease).failedRequests !== undefined;
   return { reason: 'CheckingFence', message: hasFailed ? waiting + remedy : waiting };
 }

@@ -19,11 +19,11 @@ const sequenceAt = (site: Site) => site.kubelet.members[0]?.volume.log?.exchange
 
 describe('the cluster is lost, the standby is promoted, and Git applies the old manifest again', options, () => {
   async function rebuild(replicas = 1) {
-    const sites = await startSites({ replicas, fenceTimeoutSeconds: 60 });
-    const { user, east, west, act, until, reaches, serves, createStandby } = sites;
+    const sites = await startSites({ replicas });
+    const { user, east, west, promote, until, reaches, serves, createStandby } = sites;
     await createStandby();
     await user.remove(east, { withVolumes: true });
-    await act(west, 'promote');
+    await promote(west);
     await serves(west);
     await until(() => west.book?.status?.backup !== undefined);
     await user.reapply(east);
@@ -41,8 +41,10 @@ describe('the cluster is lost, the standby is promoted, and Git applies the old 
     expect(east.book?.status?.recovery?.uid).toBe(west.book?.metadata.uid);
   });
 
-  test('a restore takes over the newest history, and stops its writer', async () => {
-    const { user, east, west, reaches, serves } = await rebuild();
+  test('a restore takes over the newest history once that is lost, and fences its writer', async () => {
+    const { user, east, west, offersRestore, reaches, serves } = await rebuild();
+    west.startOutage('power', 150_000);
+    await offersRestore(east);
     await user.annotate(east, offered(east, 'restore'));
     await serves(east);
     await reaches(west, 'Fenced');
@@ -82,11 +84,11 @@ describe('an order book is deleted with its volumes on purpose, and applied agai
   });
 
   test('it finds backups that an earlier release wrote without a record', async () => {
-    const { user, world, east, reaches, serves } = await startSites();
+    const { user, world, east, offersRestore, serves } = await startSites();
     await user.remove(east, { withVolumes: true });
     for (const name of world.target.names('ownership-')) world.target.objects.delete(name);
     await user.reapply(east);
-    await reaches(east, 'EarlierHistory');
+    await offersRestore(east);
     await user.annotate(east, offered(east, 'restore'));
     await serves(east);
     expect(sequenceAt(east)).toBeGreaterThan(1e10);
@@ -136,18 +138,20 @@ test.for([1, 3])(
 describe('the primary is down from before a promotion until a bucket rule has expired', options, () => {
   async function returnAfter(isExpired: (name: string) => boolean) {
     const sites = await startSites();
-    const { world, east, west, act, serves, createStandby } = sites;
+    const { world, east, west, promote, serves, createStandby } = sites;
     await createStandby();
     east.startOutage('power', 150_000);
-    await act(west, 'promote');
+    await promote(west);
     await serves(west);
+    // A running successor would write the fence again.
+    west.startOutage('target', 600_000);
     for (const name of world.target.names('east/').filter(isExpired)) world.target.objects.delete(name);
     return sites;
   }
 
   test('its history: the record fences it', async () => {
     const { east, record, reaches } = await returnAfter((name) => !name.includes('ownership-'));
-    await reaches(east, 'FenceMissing');
+    await reaches(east, 'Fenced');
     expect(record.isServing(east)).toBe(false);
   });
 
@@ -159,13 +163,14 @@ describe('the primary is down from before a promotion until a bucket rule has ex
 });
 
 test('an undo stops the promoted book if that returns', options, async () => {
-  const { user, world, east, west, record, act, reaches, serves, createStandby } = await startSites();
+  const { user, east, west, record, promote, reaches, serves, createStandby } = await startSites();
   await createStandby();
-  await act(west, 'promote');
+  await promote(west);
   await serves(west);
   await reaches(east, 'Fenced');
   west.startOutage('power', 150_000);
-  for (const name of world.target.names('/fenced')) world.target.objects.delete(name);
+  const [, key = '', id = ''] = /(\S+remove-fence)=(\w+)/.exec(east.condition('Ready')?.message ?? '') ?? [];
+  await user.annotate(east, { [key]: id });
   await reaches(east, 'FenceMissing');
   record.undidPromotion(east);
   await user.restore(east, sequenceAt(east) ?? 0, { force: true });
@@ -175,12 +180,12 @@ test('an undo stops the promoted book if that returns', options, async () => {
 });
 
 test('a book without a standby keeps serving when its record is lost or damaged, and reports it', options, async () => {
-  const { world, east, until, serves } = await startSites({ fenceTimeoutSeconds: 60 });
+  const { world, east, until, serves } = await startSites();
   for (const name of world.target.names('ownership-')) world.target.objects.delete(name);
   await until(() => east.condition('BackedUp')?.message.includes('had lost the ownership record') === true);
   await world.target.write('east/spot/ownership-0000000099', Buffer.from('<html>'));
   east.startOutage('power', 10_000);
-  await until(() => east.condition('BackedUp')?.message.includes('ownership-0000000099') === true);
+  await until(() => world.target.names('ownership-0000000100').length > 0);
   await serves(east);
 });
 
@@ -194,12 +199,12 @@ test('a standby follows a primary that is recreated under another UID', options,
 });
 
 test('spec.bootstrap names a history that was continued, and the backup prefix is a new one', options, async () => {
-  const { user, east, record, until, reaches, serves } = await startSites();
+  const { user, east, record, until, offersRestore, serves } = await startSites();
   const { target, encryption } = backup;
   const bootstrap = { recovery: { orderBookName: 'spot', uid: east.book?.metadata.uid, target, encryption } };
   await user.remove(east, { withVolumes: true });
   await user.reapply(east);
-  await reaches(east, 'EarlierHistory');
+  await offersRestore(east);
   await user.annotate(east, offered(east, 'restore'));
   await until(() => east.book?.status?.backup !== undefined);
   await user.remove(east, { withVolumes: true });

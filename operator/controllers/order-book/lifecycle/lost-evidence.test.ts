@@ -33,18 +33,14 @@ describe('a first start', options, () => {
     await until(() => world.target.records.length > 0);
     await user.reapply(east);
     await reaches(east, 'EarlierHistory');
-    expect(east.condition('Ready')?.message).toContain(`restore/${newest}`);
+    expect(east.condition('Ready')?.message).toContain(`standby/${newest}`);
   });
 
-  test.for([
-    ['its snapshots', /snapshot-/],
-    ['all backups', /(snapshot|log|head)-/],
-    ['everything but the note of its fence timeout', /(snapshot|log|head)-|claimed/],
-  ] as const)('stops beside a history that has lost its record and %s', async ([, lost]) => {
-    const { user, world, east, reaches, wait } = await startSites({ fenceTimeoutSeconds: 60 });
+  test('stops beside a history that has lost its record and its snapshots', async () => {
+    const { user, world, east, reaches, wait } = await startSites();
     await wait(30);
     east.rebuild();
-    world.target.erase([...world.target.records, ...world.target.names().filter((name) => lost.test(name))]);
+    world.target.erase([...world.target.records, ...world.target.names('/snapshot-')]);
     await user.reapply(east);
     await reaches(east, 'EarlierHistory');
   });
@@ -118,7 +114,7 @@ test(
   'a primary with a standby that is applied again with another prefix waits for the correction',
   options,
   async () => {
-    const { east, act, reaches, serves, createStandby } = await startSites({ fenceTimeoutSeconds: 60 });
+    const { east, act, reaches, serves, createStandby } = await startSites();
     await createStandby();
     await act(east, 'change the backup prefix');
     await act(east, 'delete and reapply');
@@ -129,13 +125,8 @@ test(
 );
 
 describe('a Lease is lost while the removal of spec.backup is rejected, and the standby is promoted', options, () => {
-  test.for([
-    { lease: 'backup', setup: {} },
-    { lease: '0', setup: {} },
-    { lease: 'leader', setup: {} },
-    { lease: 'leader', setup: { fenceTimeoutSeconds: 60 } },
-  ])('the primary stops after the loss of spot-$lease, with $setup', async ({ lease, setup }) => {
-    const { east, west, record, act, until, reaches, serves, wait, createStandby } = await startSites(setup);
+  test.for(['backup', '0', 'leader'])('the primary stops after the loss of spot-%s', async (lease) => {
+    const { east, west, record, act, promote, reaches, serves, wait, createStandby } = await startSites();
     await createStandby();
     await act(east, 'remove spec.backup');
     await reaches(east, 'BackupTargetInUse', 'Accepted');
@@ -144,22 +135,19 @@ describe('a Lease is lost while the removal of spec.backup is rejected, and the 
     await east.userClient.delete(Lease, key, { preconditions: { uid } });
     await wait(80);
     expect(record.isServing(east)).toBe(true);
-    await act(west, 'promote');
+    await promote(west);
     await serves(west);
-    if ('fenceTimeoutSeconds' in setup) expect(record.isServing(east)).toBe(false);
-    await until(() => !record.isServing(east), 60);
+    expect(record.isServing(east)).toBe(false);
   });
 });
 
 test('a promotion continues the newest history that it has fenced, although the record is lost', options, async () => {
-  const { world, east, west, act, reaches, serves, wait, createStandby } = await startSites({
-    fenceTimeoutSeconds: 60,
-  });
+  const { world, east, west, act, promote, reaches, serves, wait, createStandby } = await startSites();
   await createStandby();
   await act(east, 'restore to a new book of the same name');
-  await wait(90);
+  await wait(150);
   const newest = east.book?.metadata.uid;
-  await act(west, 'promote');
+  await promote(west);
   await reaches(east, 'Fenced');
   world.target.erase(world.target.records);
   await serves(west);
@@ -168,22 +156,21 @@ test('a promotion continues the newest history that it has fenced, although the 
 
 test.for([
   ['nothing', /^$/, false],
-  ['the record', /ownership/, false],
-  ['the record and the name of the successor', /ownership|successor/, true],
+  ['the record', /ownership/, true],
 ] as const)(
   'an undo blocks the accounts that were paid out, after the loss of %s',
   options,
   async ([, lost, blocksAll]) => {
-    const { user, world, east, west, act, reaches, serves, wait, createStandby } = await startSites({
+    const { user, world, east, west, promote, reaches, serves, wait, createStandby } = await startSites({
       hasBalances: true,
     });
     await createStandby();
-    await act(west, 'promote');
+    await promote(west);
     await serves(west);
     await wait(60);
     west.rebuild();
     world.target.erase(world.target.names().filter((name) => lost.test(name)));
-    for (const reason of ['Fenced', 'FenceMissing']) {
+    for (const reason of blocksAll ? ['FenceMissing'] : ['Fenced', 'FenceMissing']) {
       await reaches(east, reason);
       await wait(20);
       await followRemedy(user, east);
@@ -197,15 +184,17 @@ test.for([
 );
 
 test('the demotion of a fenced book whose backups have expired names a way out', options, async () => {
-  const { user, world, east, west, act, until, reaches, serves, wait, createStandby } = await startSites();
+  const { user, world, east, west, act, promote, until, reaches, serves, wait, createStandby } = await startSites();
   await createStandby();
-  await act(west, 'promote');
+  await promote(west);
   await reaches(east, 'Fenced');
   await serves(west);
   const history = east.book?.metadata.uid ?? '';
   await act(east, 'remove spec.backup');
   await act(east, 'delete and reapply');
   await until(() => east.book?.metadata.uid !== history && east.condition('Ready')?.reason === 'Fenced');
+  // The successor restarts, and so forgets the fence that it would write again.
+  west.startOutage('power', 5_000);
   world.target.erase([...world.target.names(history), ...world.target.records]);
   await user.correct(east);
   await user.request(east, transitionKeys.demote);
@@ -217,13 +206,13 @@ test('the demotion of a fenced book whose backups have expired names a way out',
   await reaches(east, 'Standby');
 });
 
-test('a demoted book has a way out after the fence of its lost successor is deleted', options, async () => {
+test('a demoted book has a way out after the fence of its lost successor is removed', options, async () => {
   const { user, east, west, act, reaches, serves, wait, createStandby } = await startSites();
   await createStandby();
   await act(east, 'switch over');
-  await serves(west);
+  await user.world.until(() => user.world.record.isServing(west), 60);
   west.rebuild();
-  for (const _ of ['delete the fence', 'withdraw the demotion']) {
+  for (const _ of ['remove the fence', 'withdraw the demotion']) {
     await wait(20);
     await followRemedy(user, east);
   }
@@ -243,18 +232,19 @@ test('a former primary that loses spec.backup as a standby says to set it back',
 });
 
 test('a restore in place does not close a history that was promoted and has expired', options, async () => {
-  const { world, east, west, act, until, reaches, serves, createStandby } = await startSites({
+  const { world, east, west, act, promote, until, reaches, serves, createStandby } = await startSites({
     operatorDelayMs: 2_000,
   });
   await createStandby();
   const unsubscribe = east.model.onWrite(() => {
-    if (east.book?.status?.phase === 'Closing') east.startOutage('target', 60_000);
+    if (east.book?.status?.phase === 'Closing') east.startOutage('target', 150_000);
   });
   await act(east, 'restore in place');
   await until(() => east.isDown('target'));
   unsubscribe();
-  await act(west, 'promote');
+  await promote(west);
   await serves(west);
+  west.startOutage('target', 600_000);
   world.target.erase(world.target.names('east/'));
   await reaches(east, 'HistoryLost');
   expect(east.kubelet.members[0]?.volume.length).toBeGreaterThan(0);
@@ -272,14 +262,14 @@ test('a book that is deleted while its StatefulSet is replaced leaves no member 
 describe('a book without data is fenced by a promotion that does not finish', options, () => {
   async function interruptPromotion(isLossAccepted: boolean) {
     const sites = await startSites();
-    const { user, world, east, west, act, until, reaches, createStandby } = sites;
+    const { user, world, east, west, act, promote, until, reaches, createStandby } = sites;
     await createStandby();
     await act(east, 'lose a volume');
     await reaches(east, 'DataLost');
     const [, key = '', incident = ''] =
       /(\S+accept-data-loss)=(\S+)/.exec(east.condition('Ready')?.message ?? '') ?? [];
-    await act(west, 'promote');
-    while (world.target.names('/fenced').length === 0) await world.clock.advance(50);
+    await promote(west);
+    await until(() => world.target.fenced.length > 0);
     west.rebuild();
     await reaches(east, 'Fenced');
     if (isLossAccepted) {
@@ -348,9 +338,9 @@ test.for([1, 3])(
   'a fenced book of %i that is applied again without its data has a way out',
   options,
   async (replicas) => {
-    const { user, east, west, act, reaches, wait, createStandby } = await startSites({ replicas });
+    const { user, east, west, act, promote, reaches, wait, createStandby } = await startSites({ replicas });
     await createStandby();
-    await act(west, 'promote');
+    await promote(west);
     await wait(50);
     west.rebuild();
     await act(east, 'lose two volumes');
@@ -366,14 +356,16 @@ test.for([1, 3])(
 );
 
 test('a fenced book that is applied again starts no history that could be selected as current', options, async () => {
-  const { user, world, east, west, act, reaches, serves, wait, createStandby } = await startSites();
+  const { user, world, east, west, act, promote, reaches, serves, wait, createStandby } = await startSites();
   await createStandby();
-  await act(west, 'promote');
+  await promote(west);
   await serves(west);
   await act(east, 'delete and reapply');
   await wait(60);
   east.rebuild();
   world.target.erase(world.target.records);
+  // The successor writes the lost fence again.
+  await wait(20);
   await user.reapply(east);
   await reaches(east, 'EarlierHistory');
   expect(east.condition('Ready')?.message).toContain(`backup target: west/spot/${west.book?.metadata.uid}`);
@@ -407,22 +399,22 @@ test('a book that has abandoned its standby can return to the target that has it
 });
 
 test('a demoted book that loses its volume and its history at once does not forget its standby', options, async () => {
-  const { world, east, west, act, reaches, until, createStandby } = await startSites({ operatorDelayMs: 2_000 });
+  const { world, east, act, reaches, until, createStandby } = await startSites({ operatorDelayMs: 2_000 });
   await createStandby();
   await act(east, 'switch over');
   await until(() => world.record.isReplaced(east));
-  await act(west, 'expire old objects');
+  world.target.erase(world.target.names('east/'));
   await act(east, 'lose a volume');
   await reaches(east, 'HistoryLost');
 });
 
 test('a standby that enrolls in a lost history does not hide a promotion, which can be undone', options, async () => {
-  const { user, world, east, west, act, reaches, until, serves, wait, createStandby } = await startSites();
+  const { user, world, east, west, act, promote, reaches, until, serves, wait, createStandby } = await startSites();
   await createStandby();
   await act(east, 'demote');
   await reaches(east, 'Demoted');
   east.startOutage('target', 600_000);
-  await act(west, 'promote');
+  await promote(west);
   await until(() => world.record.isServing(west));
   await act(west, 'rebuild the cluster');
   world.target.erase(world.target.names());
@@ -449,9 +441,11 @@ test(
   'a fenced book that loses its volume as it is applied again is offered the promoted history',
   options,
   async () => {
-    const { user, east, west, act, reaches, serves, wait, createStandby } = await startSites({ sharesNamespace: true });
+    const { user, east, west, act, promote, reaches, serves, wait, createStandby } = await startSites({
+      sharesNamespace: true,
+    });
     await createStandby();
-    await act(west, 'promote');
+    await promote(west);
     await serves(west);
     await reaches(east, 'Fenced');
     await act(east, 'delete and reapply');
@@ -465,9 +459,9 @@ test(
 );
 
 test('a fenced book that is applied again without spec.backup says to set it back', options, async () => {
-  const { user, east, west, act, reaches, until, createStandby } = await startSites();
+  const { user, east, west, promote, reaches, until, createStandby } = await startSites();
   await createStandby();
-  await act(west, 'promote');
+  await promote(west);
   await reaches(east, 'Fenced');
   await user.remove(east);
   await user.reapply(east, ({ backup: _, ...spec }) => spec);
@@ -478,25 +472,25 @@ test('a fenced book that is applied again without spec.backup says to set it bac
 });
 
 test('the backups that a replaced book uploads after its fence has expired are not offered', options, async () => {
-  const { user, world, east, west, act, reaches, serves, until, createStandby } = await startSites();
+  const { user, world, east, west, act, promote, reaches, serves, until, createStandby } = await startSites();
   await createStandby();
-  await act(west, 'promote');
+  await promote(west);
   await serves(west);
   await act(east, 'delete and reapply');
   await reaches(east, 'Fenced');
-  await act(east, 'expire old objects');
+  west.startOutage('target', 600_000);
+  world.target.erase(world.target.names('east/'));
   await until(() => east.book?.status?.backup !== undefined);
   east.rebuild();
-  world.target.erase(world.target.records);
   await user.reapply(east);
   await reaches(east, 'EarlierHistory');
   expect(east.condition('Ready')?.message).toContain('no backups there that can be continued');
 });
 
 test('a promotion that loses its volume and its fence is reported as a standby again', options, async () => {
-  const { east, west, act, reaches, until, createStandby } = await startSites();
+  const { east, west, act, promote, reaches, until, createStandby } = await startSites();
   await createStandby();
-  await act(west, 'promote');
+  await promote(west);
   await until(() => west.book?.status?.recovery?.phase === 'Completed');
   east.rebuild();
   await act(west, 'lose two volumes');
@@ -505,10 +499,10 @@ test('a promotion that loses its volume and its fence is reported as a standby a
 });
 
 test('a book that is applied again over a lost history can undo the promotion', options, async () => {
-  const { user, world, east, west, act, reaches, until, serves, createStandby } = await startSites();
+  const { user, world, east, west, promote, reaches, until, serves, createStandby } = await startSites();
   await createStandby();
   await user.remove(east);
-  await act(west, 'promote');
+  await promote(west);
   await until(() => world.record.isServing(west));
   west.rebuild();
   world.target.erase(world.target.names());
@@ -521,16 +515,4 @@ test('a book that is applied again over a lost history can undo the promotion', 
   await user.remove(west, { withVolumes: true });
   await followRemedy(user, east);
   await serves(east);
-});
-
-test('a rebuilt book finds the promoted history after the fence and the record are deleted', options, async () => {
-  const { user, world, east, west, act, reaches, serves, createStandby } = await startSites();
-  await createStandby();
-  east.rebuild();
-  await act(west, 'promote');
-  await serves(west);
-  world.target.erase([...world.target.records, ...world.target.names('/fenced')]);
-  await user.reapply(east);
-  await reaches(east, 'EarlierHistory');
-  expect(east.condition('Ready')?.message).toContain(`backup target: west/spot/${west.book?.metadata.uid}`);
 });

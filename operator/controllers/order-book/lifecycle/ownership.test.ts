@@ -15,15 +15,13 @@ describe('the primary leaves its backup target, and the standby is then promoted
   };
 
   test.each(Object.entries(edits))('%s is refused, so the promotion stops the primary', async (_, edit) => {
-    const { user, east, west, record, act, reaches, serves, wait, createStandby } = await startSites({
-      fenceTimeoutSeconds: 60,
-    });
+    const { user, east, west, record, promote, reaches, serves, wait, createStandby } = await startSites();
     await createStandby();
     await wait(20);
     await user.edit(east, edit);
     await reaches(east, 'BackupTargetInUse', 'Accepted');
     expect(east.condition('BackedUp')?.message ?? '').not.toContain('/other');
-    await act(west, 'promote');
+    await promote(west);
     await serves(west);
     expect(record.isServing(east)).toBe(false);
     await followRemedy(user, east);
@@ -46,12 +44,15 @@ describe('the primary leaves its backup target, and the standby is then promoted
 
 describe('after a promotion, a bucket rule expires the old history', options, () => {
   async function expireAfterPromotion(replicas: number) {
-    const sites = await startSites({ replicas, fenceTimeoutSeconds: 60 });
-    const { world, east, west, act, reaches, serves, createStandby } = sites;
+    const sites = await startSites({ replicas });
+    const { world, east, west, promote, reaches, serves, createStandby } = sites;
     await createStandby();
-    await act(west, 'promote');
+    await promote(west);
     await serves(west);
     await reaches(east, 'Fenced');
+    // A running successor would write the fence again.
+    await sites.until(() => west.book?.status?.backup !== undefined);
+    west.startOutage('target', 150_000);
     for (const name of world.target.names('east/')) world.target.objects.delete(name);
     await reaches(east, 'FenceMissing');
     return sites;
@@ -92,13 +93,13 @@ describe('after a promotion, a bucket rule expires the old history', options, ()
 });
 
 test('a switchover is undone after the new site is lost: IDs are skipped on a new timeline', options, async () => {
-  const { user, east, west, act, reaches, serves, wait, createStandby } = await startSites();
+  const { user, east, west, act, promote, reaches, serves, wait, createStandby } = await startSites();
   await createStandby();
   await wait(20);
   await act(east, 'demote');
   await reaches(east, 'Demoted');
   east.startOutage('operator', 90_000);
-  await act(west, 'promote');
+  await promote(west);
   await serves(west);
   await wait(30);
   await act(east, 'withdraw all requests');

@@ -81,7 +81,7 @@ export const phaseRules: readonly PhaseRule[] = [
   },
   {
     phase: 'Promoting',
-    meaning: 'The standby fences its primary, and restores the last backups.',
+    meaning: 'The standby waits for the lease of its primary to expire, and restores the last backups.',
     next: { Restoring: 'primary fenced' },
     explain: (observed, { standby }) =>
       standby?.isPromoting === true ? (podProblem(observed, true) ?? standby) : undefined,

@@ -25,8 +25,9 @@ const checks: Readonly<Record<RequestName, Check>> = {
   confirmRestore,
   // This is a consent, and the Accepted condition shows the value if one is needed.
   abandonStandby: () => undefined,
-  // This is a consent too, which the Ready condition asks for.
+  // These are consents too, which the Ready condition asks for.
   promoteUnconfirmed: () => undefined,
+  removeFence: () => undefined,
   earlierHistory,
 };
 

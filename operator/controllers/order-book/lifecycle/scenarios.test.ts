@@ -1,4 +1,4 @@
-import { standbyKeys, transitionKeys } from '@sluice/contract';
+import { transitionKeys } from '@sluice/contract';
 import { PersistentVolumeClaim, Pod } from '@sluice/runtime';
 import { describe, expect, test } from 'vitest';
 import { play } from '../testing/sites/play.ts';
@@ -15,14 +15,14 @@ const options = { timeout: 60_000 };
 
 describe('two writers', options, () => {
   test('the primary is down for a restore in place, and its standby is promoted', async () => {
-    const { east, west, record, act, until, reaches, serves, wait, createStandby } = await startSites({
+    const { east, west, record, act, promote, until, reaches, serves, wait, createStandby } = await startSites({
       operatorDelayMs: 2_000,
     });
     await createStandby();
     await act(east, 'restore in place');
     await until(() => east.book?.status?.phase === 'DeletingVolumes');
     east.startOutage('power', 60_000);
-    await act(west, 'promote');
+    await promote(west);
     await reaches(west, 'StandbyFails');
     await wait(50);
     expect(record.isServing(west)).toBe(false);
@@ -32,7 +32,7 @@ describe('two writers', options, () => {
   });
 
   test('a reapplied primary is restored in place, and the standby of its earlier UID is promoted', async () => {
-    const { east, west, record, act, until, reaches, serves, wait, createStandby } = await startSites();
+    const { east, west, record, act, promote, until, reaches, serves, wait, createStandby } = await startSites();
     await createStandby();
     await act(east, 'delete and reapply');
     await serves(east);
@@ -40,7 +40,7 @@ describe('two writers', options, () => {
     await act(east, 'restore in place');
     await until(() => east.book?.status?.timeline === 2);
     await serves(east);
-    await act(west, 'promote');
+    await promote(west);
     await serves(west);
     await reaches(east, 'Fenced');
     expect(west.book?.status?.recovery?.uid).toBe(`${east.book?.metadata.uid}-2`);
@@ -48,7 +48,7 @@ describe('two writers', options, () => {
   });
 
   test('all volumes of a demoted book are replaced, and it is reapplied after the promotion', async () => {
-    const { east, west, act, until, reaches, serves, createStandby } = await startSites({
+    const { east, west, act, promote, until, reaches, serves, createStandby } = await startSites({
       replicas: 3,
       storageClass: 'offline',
     });
@@ -62,18 +62,18 @@ describe('two writers', options, () => {
     await until(() => east.condition('Ready')?.message.includes('Promote the standby now') === true);
     await act(east, 'delete and reapply');
     await serves(east);
-    await act(west, 'promote');
+    await promote(west);
     await serves(west);
     await reaches(east, 'Fenced');
   });
 
   test('a promotion that writes the fence first stops the restore, and the volume is kept', async () => {
-    const { east, west, act, until, reaches, serves, createStandby } = await startSites();
+    const { east, west, act, promote, until, reaches, serves, createStandby } = await startSites();
     await createStandby();
     const claims = claimUids(east);
     await act(east, 'restore in place');
     await until(() => east.book?.status?.phase === 'Pausing');
-    await act(west, 'promote');
+    await promote(west);
     await serves(west);
     await reaches(east, 'RestoreRefused', 'Transitioning');
     expect([east.book?.status?.phase, claimUids(east)]).toEqual(['Fenced', claims]);
@@ -101,12 +101,11 @@ describe('two writers', options, () => {
   });
 
   test('the primary stops seconds after its standby is created, and wakes after the promotion', async () => {
-    const { user, east, west, record, act, reaches, serves } = await startSites();
+    const { user, east, west, record, act, promote, reaches, serves } = await startSites();
     await act(east, 'hibernate');
     await user.createStandby(west);
     await reaches(west, 'StandbyUnconfirmed');
-    await user.request(west, 'sluice.dev/promote-unconfirmed');
-    await act(west, 'promote');
+    await promote(west);
     await serves(west);
     const acknowledged = record.trace.filter((line) => line.includes('east acknowledges'));
     await act(east, 'wake');
@@ -115,12 +114,12 @@ describe('two writers', options, () => {
   });
 
   test('a withdrawn demotion does not resume after a promotion that it could not see', async () => {
-    const { east, west, record, act, reaches, serves, wait, createStandby } = await startSites();
+    const { east, west, record, act, promote, reaches, serves, wait, createStandby } = await startSites();
     await createStandby();
     await act(east, 'demote');
     await reaches(east, 'Demoted');
     east.startOutage('target', 120_000);
-    await act(west, 'promote');
+    await promote(west);
     await serves(west);
     await act(east, 'withdraw all requests');
     await wait(100);
@@ -138,15 +137,6 @@ describe('two writers', options, () => {
     expect(east.kubelet.members[0]?.accepts).toBe(true);
   });
 
-  test('with a fence timeout, a primary that is cut off stops before the promotion completes', async () => {
-    const { east, west, record, act, serves, createStandby } = await startSites({ fenceTimeoutSeconds: 60 });
-    await createStandby();
-    east.startOutage('target', 600_000);
-    await act(west, 'promote');
-    await serves(west);
-    expect(record.isServing(east)).toBe(false);
-  });
-
   test.for([
     ['without a standby starts', false, 'Serving'],
     ['with a standby waits', true, 'CheckingFence'],
@@ -161,11 +151,11 @@ describe('two writers', options, () => {
   });
 
   test('order IDs continue across a switchover, and skip ahead after an unplanned promotion', async () => {
-    const { east, west, act, serves, createStandby, switchOver } = await startSites();
+    const { east, west, promote, serves, createStandby, switchOver } = await startSites();
     await createStandby();
     await switchOver(east);
     expect(sequenceOf(west)).toBeLessThan(1_000);
-    await act(east, 'promote');
+    await promote(east);
     await serves(east);
     expect(sequenceOf(east)).toBeGreaterThan(10_000_000_000);
   });
@@ -190,7 +180,7 @@ describe('irreversible steps', options, () => {
     await act(east, 'enable balances');
     await reaches(west, 'StandbyFails');
     expect(west.condition('Ready')?.message).toContain('Copy spec.balances');
-    await user.request(west, standbyKeys.promote);
+    await user.forcePromotion(west);
     await wait(40);
     expect(record.isServing(east)).toBe(true);
     await user.edit(west, (spec) => ({ ...spec, balances: BALANCES }));
@@ -253,10 +243,10 @@ describe('remedies', options, () => {
     expect(east.condition('Ready')?.message).toContain('--in-place');
   });
 
-  test('a fenced book that has lost its volume is restored once the fence is deleted', async () => {
-    const { user, east, west, act, reaches, serves, wait, createStandby } = await startSites();
+  test('a fenced book that has lost its volume is restored once the fence is removed', async () => {
+    const { user, east, west, act, promote, reaches, serves, wait, createStandby } = await startSites();
     await createStandby();
-    await act(west, 'promote');
+    await promote(west);
     await serves(west);
     await reaches(east, 'Fenced');
     await act(east, 'lose a volume');
@@ -269,11 +259,11 @@ describe('remedies', options, () => {
   });
 
   test('a promotion after an undone one issues none of its order IDs again', async () => {
-    const { user, east, west, act, reaches, serves, wait, createStandby } = await startSites();
+    const { user, east, west, promote, reaches, serves, wait, createStandby } = await startSites();
     const firstIds: number[] = [];
     for (const _ of [1, 2]) {
       await createStandby();
-      await act(west, 'promote');
+      await promote(west);
       await serves(west);
       firstIds.push(sequenceOf(west));
       await reaches(east, 'Fenced');
@@ -290,13 +280,13 @@ describe('remedies', options, () => {
   });
 
   test("the status has a remedy for a standby's fixed volume, and reports the commands that only a fenced book has", async () => {
-    const { east, west, act, reaches, serves, wait, createStandby } = await startSites();
+    const { east, west, act, promote, reaches, serves, wait, createStandby } = await startSites();
     await createStandby();
     await act(west, 'expand the volumes');
     await reaches(west, 'GrowthNotSupported', 'VolumeSized');
     expect(west.condition('VolumeSized')?.message).toContain('recreate it as a standby');
     east.startOutage('target', 60_000);
-    await act(west, 'promote');
+    await promote(west);
     await serves(west);
     await reaches(east, 'Fenced');
     await wait(15);
@@ -304,11 +294,11 @@ describe('remedies', options, () => {
   });
 
   test.each([false, true])('a standby loses its volume as it starts (after a switchover: %s)', async (hasSwitched) => {
-    const { user, east, west, act, until, reaches, serves, createStandby, switchOver } = await startSites();
+    const { user, east, west, act, promote, until, reaches, serves, createStandby, switchOver } = await startSites();
     await createStandby();
     if (hasSwitched) await switchOver(east);
     const standby = hasSwitched ? east : west;
-    await act(standby, 'promote');
+    await promote(standby);
     await until(() => standby.kubelet.members.some(({ volume }) => volume.log !== undefined));
     await act(standby, 'lose a volume');
     await reaches(standby, 'DataLost');
@@ -326,11 +316,11 @@ describe('remedies', options, () => {
   });
 
   test('a refused demotion of such an order book names the lost quorum', async () => {
-    const { east, west, act, reaches, serves, createStandby } = await startSites({ replicas: 3 });
+    const { east, west, act, promote, reaches, serves, createStandby } = await startSites({ replicas: 3 });
     await createStandby();
     await act(east, 'delete and reapply');
     await act(east, 'lose two volumes');
-    await act(west, 'promote');
+    await promote(west);
     await serves(west);
     await reaches(east, 'Fenced');
     await act(east, 'demote');
@@ -338,12 +328,11 @@ describe('remedies', options, () => {
   });
 
   test('a standby is reapplied on a volume whose promotion the operator has not seen', async () => {
-    const { user, west, act, reaches, serves, wait, createStandby } = await startSites({
-      fenceTimeoutSeconds: 60,
+    const { user, west, act, promote, reaches, serves, wait, createStandby } = await startSites({
       operatorDelayMs: 2_000,
     });
     await createStandby();
-    await act(west, 'promote');
+    await promote(west);
     await wait(3);
     west.startOutage('operator', 90_000);
     await act(west, 'delete and reapply');
@@ -373,14 +362,14 @@ describe('remedies', options, () => {
   });
 
   test('a pending resize does not restart a standby that is being promoted', async () => {
-    const sites = await startSites({ storageClass: 'offline', fenceTimeoutSeconds: 60 });
-    const { world, west, act, until, wait, createStandby } = sites;
+    const sites = await startSites({ storageClass: 'offline' });
+    const { world, west, act, promote, until, wait, createStandby } = sites;
     const podUid = () => west.model.peek(Pod, { ...west.key, name: 'spot-0' })?.metadata.uid;
     await createStandby();
     await act(west, 'expand the volumes');
     await wait(150);
     const before = podUid();
-    await act(west, 'promote');
+    await promote(west);
     await until(() => world.record.isServing(west));
     expect(podUid()).toBe(before);
   });
@@ -413,7 +402,7 @@ describe('remedies', options, () => {
 
   test('a demoted order book has a way out if the new primary lists one of its symbols with another tick', async () => {
     const { record } = await play({
-      setup: { replicas: 1, storageClass: 'fixed', publishes: false, operatorDelayMs: 2_000, fenceTimeoutSeconds: 60 },
+      setup: { replicas: 1, storageClass: 'fixed', publishes: false, operatorDelayMs: 2_000 },
       steps: [
         { at: 'standby', action: 'create the standby', waitS: 30 },
         { at: 'primary', action: 'lose a volume', waitS: 12 },
@@ -425,9 +414,9 @@ describe('remedies', options, () => {
   });
 
   test('an accepted data loss does not hide why the member fails', async () => {
-    const { user, west, act, until, reaches, createStandby } = await startSites();
+    const { user, west, act, promote, until, reaches, createStandby } = await startSites();
     await createStandby();
-    await act(west, 'promote');
+    await promote(west);
     await until(() => west.kubelet.members.some(({ volume }) => volume.log !== undefined));
     await act(west, 'lose a volume');
     await reaches(west, 'DataLost');

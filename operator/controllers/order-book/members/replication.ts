@@ -115,7 +115,8 @@ export function wantedMembers(
     // The user may remove `spec.bootstrap` afterward.
     isRecovered: (spec.bootstrap ?? status?.recovery) === undefined ? undefined : true,
     bootstrappedFrom: isBootstrapped ? (recovery.uid ?? status?.recovery?.uid ?? 'unknown') : undefined,
-    fenceTimeoutSeconds: spec.backup?.fenceTimeoutSeconds,
+    fenceTimeoutSeconds: spec.backup?.fenceTimeoutSeconds || undefined,
+    isFenceTimeoutOff: spec.backup?.fenceTimeoutSeconds === 0 || undefined,
   });
 }
 

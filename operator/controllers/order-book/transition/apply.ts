@@ -15,17 +15,17 @@ import type { Step } from './step.ts';
 /** The operator's annotations for the leader Lease and for the backup Lease. */
 export function transitionAnnotations(book: EffectiveBook): Record<'leader' | 'backup', Record<string, string>> {
   const { state } = book;
-  const { restore } = bookRequests.read(book);
+  const { restore, removeFence: removedFence } = bookRequests.read(book);
   const ignoredHistory = ignoredHistoryOf(book);
   if (state.step === 'Steady' || isCommitted(state))
-    return { leader: {}, backup: backupDirectives.write({ ignoredHistory }) };
+    return { leader: {}, backup: backupDirectives.write({ ignoredHistory, removedFence }) };
   const directives =
     state.step === 'Closing'
       ? { close: state.replaces, mayUndo: restore?.force }
       : { restoreCheck: restoreCheckOf({ book }, state) };
   return {
     leader: state.step === 'Checking' ? {} : leaderDirectives.write({ pause: state.id }),
-    backup: backupDirectives.write({ ...directives, ignoredHistory }),
+    backup: backupDirectives.write({ ...directives, ignoredHistory, removedFence }),
   };
 }
 

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { backupReport, bookRequests, leaderReport, type WriterCheck } from '@sluice/contract';
+import { howToRemoveFence } from '../backup/standby.ts';
 import type { Observed } from '../observed.ts';
 import { type Awaited, finalSequence, isArchived, trialOf } from './reports.ts';
 import type { PreparingDemotion, Transition } from './state.ts';
@@ -15,7 +16,7 @@ export function advanceDemotion(observed: Observed, current: PreparingDemotion, 
   if ('waiting' in last) return following(current, last.waiting);
   const { fenceCheck: check, isFenced, range } = backupReport.read(observed.backup.lease);
   const { successor, writer } = check ?? {};
-  const undo = howToUndo(isFenced);
+  const undo = howToUndo(observed);
   if (writer?.isSuperseded === true && successor === undefined)
     return promotedEarly(current, 'A restore in place has closed the backups of this order book.', undo);
   const { id, replaces, timeline } = current;
@@ -61,12 +62,12 @@ function isStopRecorded(writer: WriterCheck | undefined, last: bigint): boolean 
   return writer?.isFollowed !== true || writer.stoppedAt === Number(last);
 }
 
-/** Once the fence is deleted, the ownership record still names the successor, and only a restore in place undoes that. */
-function howToUndo(isFenced: boolean | undefined): string {
+/** Once the fence is removed, the ownership record still names the successor, and only a restore in place undoes that. */
+function howToUndo(observed: Observed): string {
   const step =
-    isFenced === false
+    backupReport.read(observed.backup.lease).isFenced === false
       ? `remove the annotation ${bookRequests.keyOf('demote')}, and the Ready condition then shows how to resume`
-      : 'delete the object "fenced" from the backups';
+      : howToRemoveFence(observed);
   return `If the promoted order book no longer exists, ${step}.`;
 }
 

@@ -10,7 +10,6 @@ import { buffer } from 'node:stream/consumers';
 import { type Clock, pause, systemClock } from '@sluice/runtime/clock';
 import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { createAuthority, issueCertificate } from '../../../../test-harness/servers/certificate-authority.ts';
-import { Fence } from '../fencing/fence.ts';
 import { targetOf } from '../location.ts';
 import { podIdentityCredentials } from '../s3/credentials.ts';
 import { writeSecrets } from '../testing/object-stores.ts';
@@ -64,9 +63,10 @@ describe('GCS', () => {
     },
   );
 
-  test('responds with 429 to the second write of the fence probe: it is retried', async () => {
+  test('responds with 429 to the second write of an object: it is retried', async () => {
     const { target } = await bucket((request) => [200, 429, 429, 429, 429][request - 1] ?? 412);
-    await new Fence(target, 'book/').verifyTarget();
+    const create = () => target.create?.('book/ownership', new Uint8Array(0));
+    expect([await create(), await create()]).toEqual([true, false]);
   });
 });
 
@@ -127,7 +127,7 @@ describe('HTTPS_PROXY', () => {
 });
 
 test.for(['BlobImmutableDueToPolicy', 'BlobImmutableDueToLegalHold'])(
-  'an Azure container that responds with %s: a promotion works, also when it is retried',
+  'an Azure container that responds with %s: a conditional write is refused without an error',
   async (code) => {
     const blobs = new Map<string, Buffer>();
     const host = await listen(
@@ -149,12 +149,8 @@ test.for(['BlobImmutableDueToPolicy', 'BlobImmutableDueToLegalHold'])(
       }),
     );
     const target = targetOf({ target: 'azure://shop/books', endpoint: `http://${host}` }, options);
-    const fence = new Fence(target, 'book/');
-    for (const _attempt of [1, 2]) {
-      expect(await fence.acquire('standby')).toBe(true);
-      await fence.nameSuccessor({ folder: 'shop/spot/uid', sequence: 7 });
-    }
-    expect(await fence.acquire('other')).toBe(false);
-    await expect(target.write('book/successor', Buffer.from('other content'))).rejects.toThrow(code);
+    const create = () => target.create?.('book/ownership', Buffer.from('content'));
+    expect([await create(), await create()]).toEqual([true, false]);
+    await expect(target.write('book/ownership', Buffer.from('other content'))).rejects.toThrow(code);
   },
 );

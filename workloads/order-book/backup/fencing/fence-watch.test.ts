@@ -1,5 +1,7 @@
 import { fenceKeys, parseFenceCheck } from '@sluice/contract';
 import { expect, test } from 'vitest';
+import { enroll } from '../ownership/record.ts';
+import { unconditional } from '../target.ts';
 import { BackupRig } from '../testing/backup-rig.ts';
 import { FenceWatch } from './fence-watch.ts';
 
@@ -32,7 +34,7 @@ test('an earlier timeline is closed, so that no standby can be promoted from it 
 
 test('a restore closes its history on a store that rejects conditional writes', async () => {
   const rig = new BackupRig();
-  rig.target.create = () => Promise.reject(new Error('NotImplemented'));
+  rig.target.create = () => Promise.reject(unconditional(rig.target));
   const watch = new FenceWatch(rig.archive(), rig.clock);
   await watch.check({ isClosing: true });
   expect(parseFenceCheck(watch.annotations()[fenceKeys.check] ?? '')?.writer?.isSuperseded).toBe(true);
@@ -40,13 +42,15 @@ test('a restore closes its history on a store that rejects conditional writes', 
 
 test('the target records a stop only until a member resumes', async () => {
   const rig = new BackupRig();
-  const { fence } = rig.archive();
-  await fence.verifyTarget();
+  const { fence, ownership, path } = rig.archive();
+  await ownership.update((record) => enroll(record, path, 'standby', rig.clock.now()));
   const watch = new FenceWatch(rig.archive(), rig.clock);
-  const hasStopped = async (sequence: number) => (await fence.notes.read(sequence)).hasStopped;
+  const hasStopped = async (sequence: number) => (await fence.inspect()).stoppedAt === sequence;
   await watch.check({ stop: { id: 'first', sequence: 7 } });
   expect([await hasStopped(7), await hasStopped(8)]).toEqual([true, false]);
   await watch.check({ checkRequests: ['resuming'] });
+  // A backup pod that has not seen the resumption cannot record the pause again.
+  await new FenceWatch(rig.archive(), rig.clock).check({ stop: { id: 'first', sequence: 7 } });
   expect(await hasStopped(7)).toBe(false);
   await watch.check({ stop: { id: 'second', sequence: 7 } });
   expect(await hasStopped(7)).toBe(true);
@@ -68,13 +72,14 @@ test('two running books that share a name adopt the record, and a promotion stop
   const archives = ['staging', 'production'].map((uid) => rig.archive().sibling(uid));
   const books = archives.map((archive) => ({ lineage: [archive.path], watch: new FenceWatch(archive, rig.clock) }));
   const checkAll = async (request: string) => {
-    await Promise.all(books.map(({ watch, lineage }) => watch.check({ lineage, checkRequests: [request] })));
+    await Promise.all(
+      books.map(({ watch, lineage }) => watch.check({ lineage, checkRequests: [request], ignoredHistory: 'always' })),
+    );
     return books.map(({ watch }) => watch.annotations()[fenceKeys.isPresent]);
   };
   expect(await checkAll('first')).toEqual(['false', 'false']);
   const { histories } = await rig.archive().ownership.read();
   expect(histories.map(({ epoch }) => epoch).toSorted()).toEqual([1, 2]);
-  // The standby has written only the fence.
   await archives[1]?.fence.acquire('standby-request');
   expect(await checkAll('second')).toEqual(['false', 'true']);
 });
@@ -85,4 +90,18 @@ test('a lost history is reported although the target accepts no writes', async (
   const watch = new FenceWatch(rig.archive(), rig.clock);
   await expect(watch.check({ hasOwnData: true, knowsStandby: true })).rejects.toThrow('A standby has followed');
   expect(watch.isHistoryLost).toBe(true);
+});
+
+test('the objects of release 1.0 are imported once', async () => {
+  const rig = new BackupRig();
+  const { fence, path } = rig.archive();
+  const successor = { folder: 'ns/spot/west', sequence: 7 };
+  const objects = { fenced: 'west-request', successor: JSON.stringify(successor) };
+  const notes = ['stopped-5-a', 'resumed-5-a', 'stopped-7-b', 'promoted-north-request', 'promoted-west-request'];
+  for (const [name, text] of Object.entries(objects)) await rig.target.write(`${path}/${name}`, Buffer.from(text));
+  for (const name of notes) await rig.target.write(`${path}/writer/${name}`, new Uint8Array(0));
+  const state = await fence.inspect();
+  expect(state).toMatchObject({ holder: 'west-request', successor, stoppedAt: 7, promotions: 2 });
+  await fence.remove(state);
+  expect(await fence.inspect()).toMatchObject({ holder: undefined, successor, stoppedAt: 7, promotions: 2 });
 });

@@ -9,24 +9,41 @@ import {
 } from '@sluice/contract';
 import type { Clock } from '@sluice/runtime/clock';
 import type { Archive } from '../archive.ts';
-import { admitFirstStart, ConflictError, type FirstStart } from '../ownership/first-start.ts';
-import { isClaimed } from '../ownership/record.ts';
+import { admitData, admitFirstStart, ConflictError, type FirstStart, requireEnd } from '../ownership/first-start.ts';
+import { LeaseWatch } from '../ownership/lease.ts';
+import { isClaimed, LATER_TIMELINE } from '../ownership/record.ts';
 import { RecordWriter } from '../ownership/writer.ts';
-import { LATER_TIMELINE } from './fence.ts';
-import { type Closing, type Inspected, inspectLineage, isPromoted } from './inspect-lineage.ts';
-import { isAnyIntact } from './intact-history.ts';
-import type { Writer } from './writer-notes.ts';
+import { closeLineage, type Inspected, inspectLineage, isPromoted, type Lineage } from './inspect-lineage.ts';
 
 /** What the members and the operator need from a check. */
-export interface FenceQuestions extends Omit<Writer, 'isResuming'>, FirstStart, Closing {
+export interface FenceQuestions extends FirstStart {
   /** The directories of the histories that the order book's data belongs to, oldest first. */
   readonly lineage?: readonly string[];
   readonly checkRequests?: readonly string[];
   /** See `memberReport`. Each is true if any member reports it. */
   readonly hasOwnData?: boolean;
   readonly knowsStandby?: boolean;
+  readonly wasReplaced?: boolean;
+  /** Whether a member has its data and is cleared to accept commands. */
+  readonly isRunning?: boolean;
+  /** See `WriterState`. */
+  readonly timeoutSeconds?: number | undefined;
+  /** Set while all members are paused: the ID of the pause, and the last command. */
+  readonly stop?: { readonly id: string; readonly sequence: number } | undefined;
+  /** Whether the current history must be closed for a restore in place. */
+  readonly isClosing?: boolean;
+  /** See `backupDirectives`. */
+  readonly mayUndo?: boolean | undefined;
+  readonly removedFence?: string | undefined;
   /** The last check in the backup Lease, which an earlier process may have made. */
   readonly lastCheck?: FenceCheck | undefined;
+}
+
+interface Result {
+  readonly check: FenceCheck;
+  readonly fenced: Archive | undefined;
+  /** The earlier histories whose leases are renewed too. Undefined unless this order book is a writer with a standby. */
+  readonly leased: readonly Archive[] | undefined;
 }
 
 /** The interval of the checks that no member waits for. The archiver reads the current history's fence more often. */
@@ -40,7 +57,8 @@ export class FenceWatch {
   private readonly archive: Archive;
   private readonly clock: Clock;
   private readonly writer: RecordWriter;
-  private result: { readonly check: FenceCheck; readonly fenced: Archive | undefined } | undefined;
+  private readonly successors: LeaseWatch;
+  private result: Result | undefined;
   /** The requests of the last check, and the conflict that it found, if it failed. */
   private failure:
     | { readonly requests: readonly string[]; readonly conflict: OwnershipConflict | undefined }
@@ -48,18 +66,25 @@ export class FenceWatch {
   /** When a check last found that the record had lost the current history. */
   lostAtMs: number | undefined;
   private last = { question: '', atMs: 0 };
-  /** Why the last check could not use the ownership record, although it succeeded. */
+  /** Why the last check could not write the ownership record, although it succeeded. */
   recordProblem: Error | undefined;
 
   constructor(archive: Archive, clock: Clock) {
     this.archive = archive;
     this.clock = clock;
     this.writer = new RecordWriter(archive, clock);
+    this.successors = new LeaseWatch(clock);
   }
 
-  /** Whether the last check found a fence in any history of the data. Undefined before the first check. */
-  get isFenced(): boolean | undefined {
-    return this.result && this.result.fenced !== undefined;
+  /** Whether the first snapshot may be taken. It would make the history look current, and end the checks of its data. */
+  get mayStartHistory(): boolean {
+    // The undo of a promotion needs a snapshot, and a lost history confirms no standby.
+    if (this.isHistoryLost) return true;
+    return this.failure?.conflict === undefined && this.result !== undefined && this.result.fenced === undefined;
+  }
+
+  get hasLease(): boolean {
+    return this.result?.leased !== undefined && this.failure?.conflict === undefined;
   }
 
   get isHistoryLost(): boolean {
@@ -77,16 +102,24 @@ export class FenceWatch {
     return { ...problems, ...backupReport.write({ isFenced, fenceLocation, fenceCheck: check }) };
   }
 
+  /** Resolves to the seconds for which the members may accept commands from before this call, or to undefined. */
+  async renew(): Promise<number | undefined> {
+    const leased = this.result?.leased;
+    return leased && (await this.writer.renew(leased))?.timeoutSeconds;
+  }
+
   /** Resolves to whether it checked for a new question. The caller must have read the questions before the call. */
   async check(questions: FenceQuestions): Promise<boolean> {
     const { lineage = [], checkRequests = [], stop, timeoutSeconds, isClosing, mayUndo, knowsStandby } = questions;
     const earlier = [...new Set(lineage)].filter((folder) => isHistoryFolder(folder) && folder !== this.archive.path);
     const question = JSON.stringify([earlier, checkRequests, stop, timeoutSeconds, isClosing, mayUndo, knowsStandby]);
+    const start = { ...questions, nowMs: this.clock.now() };
     const isNew = question !== this.last.question;
     if (!isNew && this.clock.monotonic() - this.last.atMs < CHECK_MS) return false;
     try {
-      if (this.needsAdmission(earlier, questions)) await admitFirstStart(this.archive, questions);
-      this.result = await this.answer(earlier.slice(1 - MAX_LINEAGE), questions);
+      if (this.needsAdmission(earlier, questions)) await admitFirstStart(this.archive, start);
+      const archives = earlier.slice(1 - MAX_LINEAGE).map((folder) => this.archive.other(folder));
+      this.result = await this.answer(archives, start);
     } catch (error) {
       this.failure = { requests: checkRequests, conflict: error instanceof ConflictError ? error.conflict : undefined };
       throw error;
@@ -104,12 +137,24 @@ export class FenceWatch {
     return lineage.length === 0 || wasAdmittedElsewhere;
   }
 
-  private async answer(earlier: readonly string[], questions: FenceQuestions): Promise<FenceWatch['result']> {
-    const { checkRequests: requests = [], timeoutSeconds, isClosing = false } = questions;
-    const writer = { isResuming: requests.length > 0, timeoutSeconds, stop: await this.stopToRecord(questions) };
-    const wasReplaced =
-      questions.wasReplaced === true || (isClosing && (await this.undoesLostPromotion(earlier, writer, questions)));
-    const { others, own } = await inspectLineage(this.archive, earlier, writer, { ...questions, wasReplaced });
+  private async answer(earlier: readonly Archive[], questions: FenceQuestions): Promise<Result> {
+    const { archive } = this;
+    const { checkRequests: requests = [], isClosing = false, mayUndo = false, removedFence } = questions;
+    const predecessor = earlier.at(-1)?.path;
+    const stoppedAt = await this.recordStop(questions);
+    let lineage = await inspectLineage(archive, earlier);
+    let { wasReplaced = false } = questions;
+    const removed = [...lineage.others, lineage.own].find(({ id }) => id === removedFence);
+    if (removed !== undefined) await removed.archive.fence.remove(removed);
+    else if (isClosing) {
+      // Closing a lost history would hide the loss, so it counts as the undo of a promotion.
+      const loss = wasReplaced ? undefined : await this.findLoss(lineage, predecessor, questions);
+      if (loss !== undefined && !mayUndo) throw loss;
+      wasReplaced ||= loss !== undefined;
+      await closeLineage(lineage, { wasReplaced, mayUndo }, this.successors);
+    }
+    if (removed !== undefined || isClosing) lineage = await inspectLineage(archive, earlier);
+    const { others, own } = lineage;
     const histories = [...others, own];
     const promoted = histories.findLast(isPromoted);
     const isSuperseded = own.holder === LATER_TIMELINE;
@@ -120,75 +165,80 @@ export class FenceWatch {
       (isSuperseded && !isClosing ? own : undefined);
     const isWriter = promoted === undefined && !isSuperseded && !wasReplaced;
     // Without a fence, a replaced order book uploads the snapshot that an undo needs, which must not pass for current.
-    if (!isWriter && fenced === undefined && !isSuperseded) await own.archive.fence.notes.recordLoss();
-    this.recordProblem = histories.find((one) => one.recordProblem !== undefined)?.recordProblem;
-    if (isWriter) await this.keepRecord(histories, own, earlier.at(-1), questions);
+    if (!isWriter && fenced === undefined && !isSuperseded) await markLost(own);
+    const open = others.filter(({ holder }) => holder === undefined).map((one) => one.archive);
+    this.recordProblem = undefined;
+    if (isWriter) await this.keepRecord(lineage, earlier, questions);
+    else this.writer.release();
+    // A book whose lost record was just written again has its standbys back.
+    const current = isWriter && !isClaimed(own.entry) ? await archive.fence.inspect() : own;
+    const leased = isWriter && (hasStandby || current.hasStandby) ? open : undefined;
+    const isRenewing = leased !== undefined && requests.length > 0;
+    const lease = isRenewing ? await this.writer.renew(leased) : undefined;
+    if (isRenewing && lease === undefined) throw new Error('The ownership record has changed during its check.');
     const check: FenceCheck = {
-      folders: [...earlier, this.archive.path],
-      unfenced: histories.filter((one) => one !== fenced && !isPromoted(one)).map(({ archive }) => archive.description),
-      hasStandby,
+      folders: [...earlier, archive].map(({ path }) => path),
+      unfenced: histories.filter((one) => one !== fenced && !isPromoted(one)).map((one) => one.archive.description),
+      hasStandby: hasStandby || current.hasStandby,
       requests,
       ...(promoted?.successor !== undefined && { successor: promoted.successor }),
       writer: {
         ...(promoted !== undefined && { fencedFolder: promoted.archive.path }),
         ...(promoted !== undefined && fenced === undefined && { replacedLocation: promoted.archive.description }),
-        ...(writer.stop !== undefined && { stoppedAt: writer.stop.sequence }),
-        ...(timeoutSeconds !== undefined && { timeoutSeconds }),
-        isFollowed: own.hasStandby,
+        ...(fenced !== undefined && { fenceId: fenced.id }),
+        ...(stoppedAt !== undefined && { stoppedAt }),
+        ...(lease?.timeoutSeconds && { timeoutSeconds: lease.timeoutSeconds }),
+        isFollowed: current.hasStandby,
         isSuperseded,
         isClaimed: isWriter && this.recordProblem === undefined,
       },
     };
-    return { check, fenced: fenced?.archive };
+    return { check, fenced: fenced?.archive, leased };
   }
 
-  /**
-   * Closing a lost history would hide the loss, and the restored order book would start without any check. It therefore
-   * counts as the undo of a promotion, and rejects unless the user has confirmed one.
-   */
-  private async undoesLostPromotion(
-    earlier: readonly string[],
-    writer: Writer,
-    questions: FenceQuestions,
-  ): Promise<boolean> {
-    const { others, own } = await inspectLineage(this.archive, earlier, writer, {});
-    const found = [...others, own];
-    const isOpen = found.every(({ recordProblem }) => recordProblem === undefined) && own.holder === undefined;
-    if (!isOpen || found.some(isPromoted)) return false;
-    const loss = await this.findLoss(found, earlier.at(-1), questions);
-    if (loss !== undefined && questions.mayUndo !== true) throw loss;
-    return loss !== undefined;
-  }
-
-  /** Rejects if a standby may have been promoted unnoticed. Without a standby, the record is not needed to go on. */
-  private async keepRecord(
-    histories: readonly Inspected[],
-    own: Inspected,
-    predecessor: string | undefined,
-    questions: FenceQuestions,
-  ): Promise<void> {
-    const { knowsStandby = false, lastCheck } = questions;
-    const hasStandby = histories.some((one) => one.hasStandby);
-    if (this.recordProblem === undefined) {
-      const loss = await this.findLoss(histories, predecessor, questions);
-      if (loss !== undefined) throw loss;
-      const wasCheckedHere = lastCheck?.folders.at(-1) === this.archive.path && !this.hasMoved(lastCheck);
-      const wasClaimed = wasCheckedHere && lastCheck.writer?.isClaimed === true;
-      if (wasClaimed && !isClaimed(own.entry)) this.lostAtMs = this.clock.now();
-      const wasMissing = this.isHistoryLost || !isClaimed(own.entry);
-      await this.writer
-        .maintain({ predecessor, wasMissing, isFollowed: own.hasStandby, knowsStandby })
-        .catch((error: Error) => {
-          this.recordProblem = error;
-        });
-    } else if (hasStandby || knowsStandby) {
-      throw this.recordProblem;
+  /** Records that all members are paused, or that one resumes. Resolves to the last command of a recorded pause. */
+  private async recordStop({ stop, checkRequests = [], isClosing }: FenceQuestions): Promise<number | undefined> {
+    if (stop === undefined && checkRequests.length === 0) return undefined;
+    const { fence } = this.archive;
+    const { hasStandby, stoppedAt } = await fence.inspect();
+    if (stop === undefined) {
+      if (stoppedAt !== undefined)
+        await fence.update((entry) => ({ stop: entry.stop && { ...entry.stop, hasEnded: true } }));
+      return undefined;
     }
+    // Members without a standby may resume while the target is unreachable, and could not take the record back.
+    if (!hasStandby && isClosing !== true) return undefined;
+    this.writer.release();
+    await fence.update((entry) =>
+      entry.stop?.id === stop.id && entry.stop.sequence === stop.sequence ? {} : { stop: { ...stop, hasEnded: false } },
+    );
+    return stop.sequence;
   }
 
-  /** Returns the conflict if a standby is known, and the target has lost everything that could show its promotion. */
+  /** Rejects if the members must not accept commands. Without a standby, they do not need a writable record. */
+  private async keepRecord(lineage: Lineage, earlier: readonly Archive[], questions: FenceQuestions): Promise<void> {
+    const { archive } = this;
+    const { lastCheck, timeoutSeconds, isRunning = false } = questions;
+    const predecessor = earlier.at(-1)?.path;
+    const wasCheckedHere = lastCheck?.folders.at(-1) === archive.path && !this.hasMoved(lastCheck);
+    const isFirstContact = !(wasCheckedHere && isRunning) && (await archive.range()) === undefined;
+    const isNewTarget = isFirstContact && !(await requireEnd(archive, earlier, questions));
+    const loss = await this.findLoss(lineage, predecessor, questions);
+    if (loss !== undefined) throw loss;
+    if (isNewTarget) await admitData(archive, earlier, questions);
+    if (wasCheckedHere && lastCheck.writer?.isClaimed === true && !isClaimed(lineage.own.entry))
+      this.lostAtMs = this.clock.now();
+    const hasStandby = [...lineage.others, lineage.own].some((one) => one.hasStandby);
+    const open = [lineage.own, ...lineage.others.filter(({ holder }) => holder === undefined)];
+    await this.writer.maintain({ open, predecessor, hasStandby, timeoutSeconds }).catch((error: Error) => {
+      if (hasStandby) throw error;
+      this.recordProblem = error;
+    });
+  }
+
+  /** Returns the conflict if a standby is known, and the target has lost the record that would show its promotion. */
   private async findLoss(
-    histories: readonly Inspected[],
+    { others, own }: Lineage,
     predecessor: string | undefined,
     questions: FenceQuestions,
   ): Promise<ConflictError | undefined> {
@@ -198,8 +248,12 @@ export class FenceWatch {
     const folder = predecessor ?? this.archive.path;
     const isAbandoned = lastCheck?.hasStandby === true && this.hasMoved(lastCheck);
     if (!knowsStandby || isAbandoned || ignoredHistory === posix.basename(folder)) return undefined;
-    if (await isAnyIntact(histories, { path: this.archive.path, predecessor, lastCheck })) return undefined;
-    for (const { archive } of histories) await archive.fence.notes.recordLoss();
+    // This process may have claimed its history as a first start, before the members reported the earlier one.
+    const isPremature = predecessor !== undefined && own.entry.predecessor === undefined;
+    const isIntact = (isClaimed(own.entry) && !isPremature) || others.some(({ entry }) => isClaimed(entry));
+    if (isIntact || this.writer.holdsLease || own.holder !== undefined || [...others, own].some(isPromoted))
+      return undefined;
+    for (const history of [...others, own]) await markLost(history);
     const message = `A standby has followed ${this.archive.other(folder).description}, and its ownership record is missing.`;
     return new ConflictError({ type: 'HistoryLost', folder }, message);
   }
@@ -209,10 +263,9 @@ export class FenceWatch {
     const { path, description } = this.archive;
     return lastCheck?.folders.at(-1) === path && !lastCheck.unfenced.includes(description);
   }
+}
 
-  /** Members without a standby may resume while the target is unreachable, and could not take the note back. */
-  private async stopToRecord({ stop, isClosing = false }: FenceQuestions): Promise<Writer['stop']> {
-    if (stop === undefined || isClosing) return stop;
-    return (await this.archive.fence.inspect()).hasStandby ? stop : undefined;
-  }
+/** It never rejects, because the members must stop even if the target accepts no writes. Every check repeats it. */
+async function markLost({ archive, entry }: Inspected): Promise<void> {
+  if (entry.isLost !== true) await archive.fence.update(() => ({ isLost: true })).catch(() => undefined);
 }

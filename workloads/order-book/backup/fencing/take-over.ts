@@ -35,8 +35,8 @@ export async function undoneRanges({ exchange }: Restored, archive: Archive, pro
  * if the restore undoes a promotion.
  */
 export async function afterReplaced(restored: Restored, replaced: Archive): Promise<Restored> {
-  const { hasStopped } = await replaced.fence.notes.read((await replaced.contents()).end);
-  const promotions = await replaced.fence.notes.promotions();
+  const { stoppedAt, promotions } = await replaced.fence.inspect();
+  const hasStopped = stoppedAt === (await replaced.contents()).end;
   if (promotions > 0) return skipUnarchived(restored, await undoneRanges(restored, replaced, promotions));
   return hasStopped ? restored : skipUnarchived(restored, 0);
 }

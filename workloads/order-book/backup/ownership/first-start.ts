@@ -3,7 +3,9 @@ import { ANY_HISTORY, type NamedHistory, type OwnershipConflict } from '@sluice/
 import { CodedError } from '@sluice/kit';
 import { errors } from '../../errors.ts';
 import type { Archive } from '../archive.ts';
+import { previousTimeline } from '../histories.ts';
 import { rangeOf } from '../range.ts';
+import { isLive } from './lease.ts';
 import { claim, entryOf, isClaimed, newestEntry, type OwnershipRecord } from './record.ts';
 import { type Link, lastOf, successionOf } from './succession.ts';
 
@@ -15,6 +17,12 @@ export interface FirstStart {
   readonly bootstrappedFrom?: string | undefined;
   /** The UID of the history that the user has chosen not to continue, or `ANY_HISTORY`. */
   readonly ignoredHistory?: string | undefined;
+  /** The current time. Without it, no history counts as live. */
+  readonly nowMs?: number | undefined;
+  /** The last command, once a member has its data. */
+  readonly dataSequence?: number | undefined;
+  /** Whether the data came from backups, and may therefore descend from a history that its volumes do not name. */
+  readonly isRecovered?: boolean | undefined;
 }
 
 /** The order book must not accept commands until the user has decided what to do about `conflict`. */
@@ -31,35 +39,84 @@ export class ConflictError extends CodedError {
  * Claims `own` for an order book that has accepted no command yet. Rejects with a ConflictError if its name has a
  * history that it would not continue, because it would issue the IDs and pay out the funds of that history again.
  */
-export async function admitFirstStart(own: Archive, { bootstrappedFrom, ignoredHistory }: FirstStart): Promise<void> {
-  // This rejects an endpoint that is not a store, before its pages are taken for a record.
-  await own.fence.holder();
+export async function admitFirstStart(own: Archive, start: FirstStart): Promise<void> {
   for (;;) {
     const record = await own.ownership.read();
     if (isClaimed(entryOf(record, own.path))) return;
-    const histories = await currentHistories(own, record);
-    const [current, ...unrelated] = histories;
-    const isContinued = current?.archive.history === bootstrappedFrom && current?.endsWith === undefined;
-    const isIgnored =
-      ignoredHistory === ANY_HISTORY || histories.some(({ archive }) => archive.history === ignoredHistory);
-    if (current !== undefined && current.archive.path !== own.path && !isContinued && !isIgnored) {
-      const others = await Promise.all(unrelated.map(describeHistory));
-      const conflict: OwnershipConflict = {
-        type: 'EarlierHistory',
-        ...(await describeHistory(current)),
-        ...(others.length > 0 && { others }),
-      };
-      throw new ConflictError(
-        conflict,
-        `The name of this order book has another history, ${current.archive.description}.`,
-      );
+    const [current, ...unrelated] = await currentHistories(own, record);
+    const isOther =
+      current !== undefined && current.archive.path !== own.path && !isIgnored(start, current, ...unrelated);
+    if (isOther && !isContinued(start, current)) throw await conflictWith(current, unrelated, start);
+    if (isOther && (await isLive(current.archive, start.nowMs ?? Number.POSITIVE_INFINITY))) {
+      const message = `The restored history, ${current.archive.description}, was written within the last minute. Stop its order book, or give this one another name or backup target.`;
+      throw new CodedError(errors.backupOwnership, message);
     }
-    const predecessor = isContinued ? current?.archive.path : undefined;
+    const predecessor = current !== undefined && isContinued(start, current) ? current.archive.path : undefined;
     // Decide again if another order book has changed the record meanwhile.
     await own.ownership.update((latest) =>
       JSON.stringify(latest) === JSON.stringify(record) ? claim(latest, own.path, predecessor) : latest,
     );
   }
+}
+
+/**
+ * Rejects with a ConflictError if existing data ends before the backups of its `earlier` histories do. Resolves to
+ * whether the target of `own` has such backups.
+ */
+export async function requireEnd(own: Archive, earlier: readonly Archive[], start: FirstStart): Promise<boolean> {
+  // A later timeline is the user's decision to continue from less data.
+  const related = [...earlier.map(({ history }) => history), ...(await own.siblings())];
+  if (previousTimeline(own.history, related) !== undefined) return true;
+  for (const archive of earlier.toReversed()) {
+    if ((await archive.range()) === undefined) continue;
+    const links = await successionOf(archive, { recoveryId: '', ownFolder: own.path });
+    if (isIgnored(start, ...links)) return true;
+    for (const link of links.toReversed())
+      if (await isAhead(link, start)) throw await conflictWith(link, [], start, 'Behind');
+    return true;
+  }
+  return false;
+}
+
+/** Rejects with a ConflictError if existing data first meets a target with a history that it does not continue. */
+export async function admitData(own: Archive, earlier: readonly Archive[], start: FirstStart): Promise<void> {
+  const record = await own.ownership.read();
+  const entry = entryOf(record, own.path);
+  if (isClaimed(entry) || entry?.predecessor !== undefined) return;
+  const [current, ...unrelated] = await currentHistories(own, record);
+  if (current === undefined || [own, ...earlier].some(({ path }) => path === current.archive.path)) return;
+  if (isIgnored(start, current, ...unrelated) || isContinued(start, current)) return;
+  if (start.isRecovered !== true || (await isAhead(current, start)))
+    throw await conflictWith(current, [], start, 'Unrelated');
+}
+
+async function isAhead({ archive }: Link, { dataSequence = Number.POSITIVE_INFINITY }: FirstStart): Promise<boolean> {
+  return ((await archive.range())?.toSequence ?? 0) > dataSequence;
+}
+
+function isIgnored({ ignoredHistory }: FirstStart, ...links: readonly Link[]): boolean {
+  return ignoredHistory === ANY_HISTORY || links.some(({ archive }) => archive.history === ignoredHistory);
+}
+
+function isContinued({ bootstrappedFrom }: FirstStart, { archive, endsWith }: Link): boolean {
+  return archive.history === bootstrappedFrom && endsWith === undefined;
+}
+
+async function conflictWith(
+  current: Link,
+  unrelated: readonly Link[],
+  { nowMs = Number.POSITIVE_INFINITY }: FirstStart,
+  data?: OwnershipConflict['data'],
+): Promise<ConflictError> {
+  const describe = async ({ archive, entry }: Link): Promise<NamedHistory> => ({
+    folder: archive.path,
+    lastTime: entry.isLost === true ? undefined : (await archive.range())?.toTime,
+    ...((await isLive(archive, nowMs)) && { isLive: true }),
+  });
+  const others = await Promise.all(unrelated.map(describe));
+  const conflict = { ...(await describe(current)), ...(others.length > 0 && { others }), ...(data && { data }) };
+  const message = `The name of this order book has another history, ${current.archive.description}.`;
+  return new ConflictError({ type: 'EarlierHistory', ...conflict }, message);
 }
 
 /** Rejects if another history than `ignoredHistory` has continued `source`, which a restore would silently leave out. */
@@ -84,11 +141,6 @@ async function currentHistories(own: Archive, record: OwnershipRecord): Promise<
   return [...links.values()].slice(0, MAX_BOOKS);
 }
 
-async function describeHistory({ archive }: Link): Promise<NamedHistory> {
-  const mayBeOutdated = (await archive.fence.notes.claim()) === 'lost';
-  return { folder: archive.path, lastTime: mayBeOutdated ? undefined : (await archive.range())?.toTime };
-}
-
 /** Without a claim in the record, the time of the last backup decides. */
 async function newestHistory(own: Archive, record: OwnershipRecord): Promise<Archive | undefined> {
   const entry = newestEntry(record);
@@ -101,7 +153,7 @@ async function newestHistory(own: Archive, record: OwnershipRecord): Promise<Arc
     const contents = await archive.contents();
     // A history without snapshots can still show that commands may have been accepted under this name.
     const { holder, hasStandby } = await archive.fence.inspect();
-    const wasUsed = contents.end > 0 || holder !== undefined || hasStandby || (await archive.fence.notes.exist());
+    const wasUsed = uid !== own.history && (contents.end > 0 || holder !== undefined || hasStandby);
     const time = rangeOf(contents)?.toTime ?? (wasUsed ? '' : undefined);
     if (time !== undefined && (newest === undefined || time > newest.time)) newest = { archive, time };
   }

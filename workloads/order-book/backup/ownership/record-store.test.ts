@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
+import { unconditional } from '../target.ts';
 import { MemoryTarget } from '../testing/memory-target.ts';
-import { claim, enroll } from './record.ts';
+import { change, claim, EMPTY_RECORD, encodeRecord } from './record.ts';
 import { RecordStore } from './record-store.ts';
 
 function open() {
@@ -39,32 +40,65 @@ test('a write that was delayed until its generation had been pruned is applied a
 test('renewals keep three generations, and work where nothing can be deleted', async () => {
   const { target, store, add, epochs } = open();
   await add('a');
-  for (let renewal = 0; renewal < 120; renewal++) await store.renew();
+  for (let renewal = 0; renewal < 120; renewal++) await store.rewrite();
   expect(target.names()).toEqual([119, 120, 121].map((number) => `ns/spot/ownership-0000000${number}`));
   target.refuse((operation) => operation === 'remove');
   await add('b');
   expect(await epochs()).toEqual(['a:1', 'b:2']);
 });
 
-test('a store without conditional writes holds a record only until a standby enrolls', async () => {
+test('a store that lacks conditional writes holds a record, but no standby', async () => {
   const { target, store, add, epochs } = open();
-  target.create = () => Promise.reject(new Error('NotImplemented'));
+  target.create = () => Promise.reject(unconditional(target));
   await add('a');
-  await store.renew();
   expect(await epochs()).toEqual(['a:1']);
-  await expect(store.update((record) => enroll(record, 'ns/spot/a', 'standby'))).rejects.toThrow('NotImplemented');
+  await expect(store.verifyTarget()).rejects.toMatchObject({ code: 'SLUICE_BACKUP_NO_CONDITIONAL_WRITES' });
+});
+
+test.for([2, 9])(
+  'a write that fails %i times keeps its condition, and overwrites no competing claim',
+  async (times) => {
+    const { target, add, epochs } = open();
+    const rival = Buffer.from(encodeRecord(claim(EMPTY_RECORD, 'ns/spot/rival', undefined)));
+    let writes = 0;
+    target.before = (operation, name) => {
+      if (operation !== 'write') return;
+      if (++writes === 3) target.objects.set(name, rival);
+      if (writes <= times) throw new Error('409 ConditionalRequestConflict');
+    };
+    await add('a').catch(() => undefined);
+    expect(await epochs()).toEqual(times === 2 ? ['rival:1', 'a:2'] : ['rival:1']);
+  },
+);
+
+test('where nothing can be deleted, a long record is read without a listing', async () => {
+  const { target, store, add, epochs } = open();
+  await add('a');
+  const content = target.objects.get('ns/spot/ownership-0000000001') ?? new Uint8Array(0);
+  for (let number = 2; number < 1_100; number++)
+    target.objects.set(`ns/spot/ownership-${String(number).padStart(10, '0')}`, content);
+  await store.read();
+  await new RecordStore(target, 'ns/spot/').update((record) => claim(record, 'ns/spot/b', undefined));
+  target.refuse((operation) => operation === 'list' || operation === 'remove');
+  await add('c');
+  expect(await epochs()).toEqual(['a:1', 'b:2', 'c:3']);
 });
 
 test.for([
-  ['<html>Console</html>', 'SLUICE_BACKUP_DAMAGED'],
-  [
-    '{"formatVersion":1,"histories":[{"folder":"../other","epoch":1,"floor":0,"standbys":[]}]}',
-    'SLUICE_BACKUP_DAMAGED',
-  ],
-  ['{"formatVersion":2}', 'SLUICE_LATER_VERSION'],
-])('%s is neither read as a record nor replaced', async ([content = '', code]) => {
+  '<html>Console</html>',
+  '{"formatVersion":1,"histories":[{"folder":"../other","epoch":1,"floor":0,"standbys":[]}]}',
+])('a record that is damaged to %s loses its open histories, and keeps the closed ones', async (content) => {
+  const { target, store, add, epochs } = open();
+  await add('closed');
+  await add('open');
+  await store.update((record) => change(record, 'ns/spot/closed', () => ({ fence: 'standby' })));
+  await target.write('ns/spot/ownership-0000000004', Buffer.from(content));
+  expect(await epochs()).toEqual(['closed:1']);
+});
+
+test('a record of a later version is neither read nor replaced', async () => {
   const { target, add } = open();
-  await target.write('ns/spot/ownership-0000000007', Buffer.from(content));
-  await expect(add('a')).rejects.toMatchObject({ code, message: expect.stringContaining('ownership-0000000007') });
+  await target.write('ns/spot/ownership-0000000007', Buffer.from('{"formatVersion":2}'));
+  await expect(add('a')).rejects.toMatchObject({ code: 'SLUICE_LATER_VERSION' });
   expect(target.names()).toHaveLength(1);
 });

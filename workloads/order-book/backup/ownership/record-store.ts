@@ -1,18 +1,21 @@
 import { CodedError } from '@sluice/kit';
-import { errors } from '../../errors.ts';
-import type { Target } from '../target.ts';
-import { decodeRecord, EMPTY_RECORD, encodeRecord, type OwnershipRecord } from './record.ts';
+import { errors, hasCode } from '../../errors.ts';
+import { PAGE_OBJECTS, type Target, unconditional } from '../target.ts';
+import { decodeRecord, EMPTY_RECORD, encodeRecord, isClosed, type OwnershipRecord } from './record.ts';
 
 const NAME = /^ownership-(\d{10})$/;
 const GENERATIONS_KEPT = 3;
 const MAX_ATTEMPTS = 8;
-/** After this many failures of a conditional write in a row, the target is assumed not to implement it. */
-const MAX_REJECTIONS = 2;
+const MAX_FAILURES = 3;
 
-interface Stored {
+/** The numbers of the first and the last object of a record. The last one is 0 if there is none. */
+interface Generations {
+  readonly oldest: number;
+  readonly newest: number;
+}
+
+interface Stored extends Generations {
   readonly record: OwnershipRecord;
-  /** The generations in the target, oldest first. The last one holds `record`. */
-  readonly generations: readonly number[];
 }
 
 /**
@@ -23,87 +26,111 @@ export class RecordStore {
   private readonly target: Target;
   /** `<namespace>/<name>/` */
   readonly directory: string;
+  private known: Generations = { oldest: 1, newest: 0 };
 
   constructor(target: Target, directory: string) {
     this.target = target;
     this.directory = directory;
   }
 
-  /** Resolves to an empty record if there is none. Rejects with SLUICE_BACKUP_DAMAGED if it cannot be parsed. */
+  /** Resolves to an empty record if there is none. */
   async read(): Promise<OwnershipRecord> {
     return (await this.load()).record;
   }
 
-  /** Resolves when `change`, which must be idempotent, leaves the stored record as it is. */
-  async update(change: (record: OwnershipRecord) => OwnershipRecord): Promise<void> {
-    let rejections = 0;
-    for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+  /** Resolves to the stored record once `change`, which must be idempotent, leaves it as it is. */
+  async update(change: (record: OwnershipRecord) => OwnershipRecord): Promise<OwnershipRecord> {
+    for (let attempt = 0, failures = 0; attempt < MAX_ATTEMPTS; attempt++) {
       // Reading again also detects a write that has succeeded under the number of a pruned generation.
       const stored = await this.load();
       const changed = change(stored.record);
-      if (encodeRecord(changed) === encodeRecord(stored.record)) return;
-      try {
-        await this.append(stored, changed, rejections < MAX_REJECTIONS);
-        rejections = 0;
-      } catch (error) {
-        // A standby works only where conditional writes do, so the failure has another cause.
-        if (hasStandbys(changed) || ++rejections > MAX_REJECTIONS) throw error;
-      }
+      if (encodeRecord(changed) === encodeRecord(stored.record)) return stored.record;
+      await this.append(stored, changed).catch((error) => ++failures < MAX_FAILURES || Promise.reject(error));
     }
     throw this.unstable();
   }
 
   /** Writes the record again, so that a rule that expires old objects does not remove it. */
-  async renew(): Promise<void> {
+  async rewrite(): Promise<void> {
     const stored = await this.load();
-    if (stored.generations.length === 0) return;
-    await this.append(stored, stored.record, true).catch(async (error: unknown) =>
-      hasStandbys(stored.record) ? Promise.reject(error) : this.appendIfCurrent(stored),
-    );
+    if (stored.newest > 0) await this.append(stored, stored.record);
   }
 
-  private async appendIfCurrent(stored: Stored): Promise<void> {
-    const { generations } = await this.load();
-    if (generations.at(-1) === stored.generations.at(-1)) await this.append(stored, stored.record, false);
+  /**
+   * Rejects unless the credentials allow writing and the target refuses to create an object twice. Some S3-compatible
+   * stores ignore the condition. Such a store gets the content that it already has.
+   */
+  async verifyTarget(): Promise<void> {
+    const isRefused = async (): Promise<boolean> => {
+      const { record, newest } = await this.load();
+      return (await this.target.create?.(this.nameOf(newest || 1), Buffer.from(encodeRecord(record)))) === false;
+    };
+    if (!(await isRefused()) && !(await isRefused())) throw unconditional(this.target);
   }
 
-  private async append({ generations }: Stored, record: OwnershipRecord, isConditional: boolean): Promise<void> {
+  private async append({ oldest, newest }: Generations, record: OwnershipRecord): Promise<void> {
     const { target } = this;
-    const name = this.nameOf((generations.at(-1) ?? 0) + 1);
+    const name = this.nameOf(newest + 1);
     const content = Buffer.from(encodeRecord(record));
-    if (!isConditional || target.create === undefined) await target.write(name, content);
-    else if (!(await target.create(name, content))) return;
-    // The credentials of a standby may not allow deletions. The writer then prunes with its next change.
-    for (const generation of generations.slice(0, 1 - GENERATIONS_KEPT).slice(-GENERATIONS_KEPT))
-      await target.remove(this.nameOf(generation)).catch(() => undefined);
+    const isCreated = await target.create?.(name, content).catch((error: unknown) => {
+      // Only a store that says that it lacks the condition is written without it. No standby can use such a store.
+      if (!hasCode(error, errors.backupUnconditional)) throw error;
+    });
+    if (isCreated === false) return;
+    if (isCreated === undefined) await target.write(name, content);
+    const last = Math.min(oldest + GENERATIONS_KEPT - 1, newest + 1 - GENERATIONS_KEPT);
+    try {
+      for (let generation = oldest; generation <= last; generation++) {
+        await target.remove(this.nameOf(generation));
+        this.known = { ...this.known, oldest: generation + 1 };
+      }
+    } catch {
+      // The credentials or an immutability policy may not allow deletions. A later change tries again.
+    }
   }
 
   private async load(): Promise<Stored> {
     for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
-      const objects = (await Array.fromAsync(this.target.list(this.directory))).flat();
-      const generations = objects.flatMap(({ name }) => NAME.exec(name)?.[1] ?? []).map(Number);
-      const newest = generations.at(-1);
-      if (newest === undefined) return { record: EMPTY_RECORD, generations };
-      const content = await this.target.read(this.nameOf(newest));
-      if (content !== undefined) return { record: this.decode(content, newest), generations };
+      const generations = attempt === 0 ? await this.findGenerations() : await this.listGenerations();
+      this.known = generations;
+      const record = generations.newest === 0 ? EMPTY_RECORD : await this.readGeneration(generations.newest);
+      if (typeof record === 'object') return { ...generations, record };
+      if (record === undefined) continue;
+      // The damaged change may have closed any open history, so only the closed ones are still known.
+      await requireStore(this.target, this.directory);
+      const previous = await this.readGeneration(generations.newest - 1);
+      return {
+        ...generations,
+        record: { histories: typeof previous === 'object' ? previous.histories.filter(isClosed) : [] },
+      };
     }
     throw this.unstable();
   }
 
-  private decode(content: Uint8Array, generation: number): OwnershipRecord {
-    const record = decodeRecord(Buffer.from(content).toString());
-    const location = `The ownership record ${this.nameOf(generation)} in ${this.target.description}`;
-    if (record === 'later-version')
-      throw new CodedError(
-        errors.laterVersion,
-        `${location} is from a later version of Sluice. Upgrade this order book.`,
-      );
-    if (record === 'malformed')
-      throw new CodedError(
-        errors.backupDamaged,
-        `${location} is damaged. Delete that object to use the one before it.`,
-      );
-    return record;
+  /**
+   * Where nothing can be deleted, a listing would grow with every renewal. Generations are deleted oldest first, so one
+   * that exists and has no next one is the newest.
+   */
+  private async findGenerations(): Promise<Generations> {
+    const { oldest } = this.known;
+    let { newest } = this.known;
+    if (newest - oldest < PAGE_OBJECTS) return this.listGenerations();
+    while ((await this.target.read(this.nameOf(newest + 1))) !== undefined) newest++;
+    return { oldest, newest };
+  }
+
+  private async listGenerations(): Promise<Generations> {
+    const objects = (await Array.fromAsync(this.target.list(this.directory))).flat();
+    const numbers = objects.flatMap(({ name }) => NAME.exec(name)?.[1] ?? []).map(Number);
+    return { oldest: numbers[0] ?? 1, newest: numbers.at(-1) ?? 0 };
+  }
+
+  private async readGeneration(generation: number): Promise<OwnershipRecord | 'malformed' | undefined> {
+    const content = await this.target.read(this.nameOf(generation));
+    const record = content && decodeRecord(Buffer.from(content).toString());
+    if (record !== 'later-version') return record;
+    const message = `The ownership record ${this.nameOf(generation)} in ${this.target.description} is from a later version of Sluice. Upgrade this order book.`;
+    throw new CodedError(errors.laterVersion, message);
   }
 
   private nameOf(generation: number): string {
@@ -116,6 +143,9 @@ export class RecordStore {
   }
 }
 
-function hasStandbys({ histories }: OwnershipRecord): boolean {
-  return histories.some(({ standbys, successor }) => standbys.length > 0 || successor !== undefined);
+/** Rejects if the target returns content for any name, before such a page is taken for an object. */
+export async function requireStore(target: Target, directory: string): Promise<void> {
+  if ((await target.read(`${directory}never-written`)) === undefined) return;
+  const message = `${target.description} returns content for an object that does not exist. Check that the endpoint is the API of the store, and not its web console or a proxy's error page.`;
+  throw new CodedError(errors.backupUnavailable, message);
 }

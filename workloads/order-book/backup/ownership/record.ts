@@ -4,6 +4,8 @@ import { isHistoryFolder, isSuccessor, parseJson, propertiesOf, type Successor }
 // See docs/development/decisions/0040-standby-and-fence.md.
 
 export const OWNERSHIP_FORMAT = 1;
+/** The holder of a fence with which an order book has closed its own history, to continue on a later timeline. */
+export const LATER_TIMELINE = 'later-timeline';
 const MAX_HISTORIES = 200;
 const MAX_STANDBYS = 16;
 
@@ -26,12 +28,24 @@ export interface HistoryEntry {
   /** The histories of the promotions that this history's writer has undone. Their withdrawals were still paid out. */
   readonly undone?: readonly string[];
   readonly standbys: readonly StandbyEntry[];
+  /** Absent while the writer is of release 1.0, which keeps the fields below in objects; see `legacy-objects.ts`. */
+  readonly lease?: { readonly renewedMs: number; readonly timeoutSeconds?: number | undefined } | undefined;
+  /** Who has closed the history: the recovery ID of a standby, or `LATER_TIMELINE`. */
+  readonly fence?: string | undefined;
+  /** The last pause of all members. It is kept after its end, so that a late write cannot record it again. */
+  readonly stop?: { readonly id: string; readonly sequence: number; readonly hasEnded: boolean } | undefined;
+  /** The recovery IDs of the standbys that have taken over. All but the holder of the fence were undone. */
+  readonly promotions?: readonly string[] | undefined;
+  /** Set if the writer was or may have been replaced, although the history has no fence. */
+  readonly isLost?: true | undefined;
 }
 
 export interface StandbyEntry {
   readonly id: string;
   /** Set by the writer, which proves that it reads the record in which the standby has enrolled. */
   readonly isAcknowledged: boolean;
+  /** When the standby last enrolled. Absent for a standby of release 1.0, which would not wait for the lease. */
+  readonly enrolledMs?: number | undefined;
 }
 
 export const EMPTY_RECORD: OwnershipRecord = { histories: [] };
@@ -48,7 +62,17 @@ export function decodeRecord(text: string): OwnershipRecord | 'later-version' | 
 }
 
 function isEntry(value: unknown): value is HistoryEntry {
-  const { folder, epoch, floor, predecessor, successor, undone = [], standbys } = propertiesOf(value);
+  const {
+    folder,
+    epoch,
+    floor,
+    predecessor,
+    successor,
+    undone = [],
+    standbys,
+    fence = '',
+    promotions = [],
+  } = propertiesOf(value);
   return (
     isHistoryFolder(folder) &&
     Number.isSafeInteger(epoch) &&
@@ -57,6 +81,8 @@ function isEntry(value: unknown): value is HistoryEntry {
     (successor === undefined || isSuccessor(successor)) &&
     Array.isArray(undone) &&
     undone.every(isHistoryFolder) &&
+    typeof fence === 'string' &&
+    Array.isArray(promotions) &&
     Array.isArray(standbys) &&
     standbys.every((standby) => typeof propertiesOf(standby).id === 'string')
   );
@@ -64,6 +90,10 @@ function isEntry(value: unknown): value is HistoryEntry {
 
 export function entryOf({ histories }: OwnershipRecord, folder: string): HistoryEntry | undefined {
   return histories.find((entry) => entry.folder === folder);
+}
+
+export function newEntry(folder: string): HistoryEntry {
+  return { folder, epoch: 0, floor: 0, standbys: [] };
 }
 
 export function isClaimed(entry: HistoryEntry | undefined): boolean {
@@ -83,23 +113,21 @@ export function claim(record: OwnershipRecord, folder: string, predecessor: stri
   );
 }
 
-export function enroll(record: OwnershipRecord, folder: string, id: string): OwnershipRecord {
-  return change(record, folder, ({ standbys }) =>
-    standbys.some((standby) => standby.id === id)
-      ? {}
-      : { standbys: [...standbys, { id, isAcknowledged: false }].slice(-MAX_STANDBYS) },
-  );
+export function isClosed({ fence, successor }: HistoryEntry): boolean {
+  return fence !== undefined || successor !== undefined;
 }
 
-export function acknowledgeStandbys(record: OwnershipRecord, folder: string): OwnershipRecord {
-  return change(record, folder, ({ standbys }) => ({
-    standbys: standbys.map(({ id }) => ({ id, isAcknowledged: true })),
-  }));
+/** An acknowledgement by release 1.0, which has no lease, does not count. It drops the time of the enrollment. */
+export function isConfirmed(standby: StandbyEntry | undefined): boolean {
+  return standby?.isAcknowledged === true && standby.enrolledMs !== undefined;
 }
 
-/** A standby that still exists enrolls again. */
-export function forgetStandbys(record: OwnershipRecord, folder: string): OwnershipRecord {
-  return change(record, folder, () => ({ standbys: [] }));
+export function enroll(record: OwnershipRecord, folder: string, id: string, enrolledMs: number): OwnershipRecord {
+  return change(record, folder, ({ standbys }) => {
+    const isAcknowledged = standbys.some((standby) => standby.id === id && isConfirmed(standby));
+    const others = standbys.filter((standby) => standby.id !== id);
+    return { standbys: [...others, { id, isAcknowledged, enrolledMs }].slice(-MAX_STANDBYS) };
+  });
 }
 
 /** Records who has replaced the writer of `folder`, or that this was undone. The floor never decreases. */
@@ -120,13 +148,13 @@ export function setPredecessor(record: OwnershipRecord, folder: string, predeces
   return change(record, folder, () => ({ predecessor }));
 }
 
-function change(
+export function change(
   record: OwnershipRecord,
   folder: string,
   changesOf: (entry: HistoryEntry) => Partial<HistoryEntry>,
 ): OwnershipRecord {
   const existing = entryOf(record, folder);
-  const entry = existing ?? { folder, epoch: 0, floor: 0, standbys: [] };
+  const entry = existing ?? newEntry(folder);
   const changed = { ...entry, ...changesOf(entry) };
   if (existing === undefined) return { histories: [...record.histories, changed].slice(-MAX_HISTORIES) };
   return { histories: record.histories.map((one) => (one === existing ? changed : one)) };

@@ -1,48 +1,131 @@
 import type { Clock } from '@sluice/runtime/clock';
 import type { Archive } from '../archive.ts';
-import { acknowledgeStandbys, claim, forgetStandbys, type OwnershipRecord } from './record.ts';
+import type { LegacyState } from './legacy-objects.ts';
+import {
+  change,
+  claim,
+  entryOf,
+  type HistoryEntry,
+  isClaimed,
+  isClosed,
+  type OwnershipRecord,
+  type StandbyEntry,
+} from './record.ts';
+import type { RecordStore } from './record-store.ts';
 
 /** Expiration rules count in days. */
-const RENEW_MS = 6 * 3_600_000;
+const REWRITE_MS = 6 * 3_600_000;
+/** A standby that has not enrolled for this long is retired. If it returns, it is unconfirmed until it is acknowledged. */
+const RETIRED_MS = 3_600_000;
 
 export interface WriterState {
-  /** The history that the data belonged to before the current one. */
+  /** The current history, and the open ones that the data belonged to before. */
+  readonly open: readonly { readonly archive: Archive; readonly entry: HistoryEntry }[];
+  /** The history that the data belonged to last. */
   readonly predecessor: string | undefined;
-  /** Whether the record has lacked the current history, whose notes must then be written again too. */
-  readonly wasMissing: boolean;
-  /** Whether the target shows that a standby follows the current history. */
-  readonly isFollowed: boolean;
-  /** Whether a member's volume records a standby, so that it would not start again without a check. */
-  readonly knowsStandby: boolean;
+  readonly hasStandby: boolean;
+  /** The fence timeout that every member enforces, even after a restart. Undefined unless all of them report one. */
+  readonly timeoutSeconds: number | undefined;
 }
 
-/** Keeps the ownership record current for the history that this order book writes. */
+/** Keeps the ownership record current for the history that this order book writes, and renews its lease. */
 export class RecordWriter {
   private readonly archive: Archive;
   private readonly clock: Clock;
-  private renewedMs = Number.NEGATIVE_INFINITY;
+  /** The entries that are written again if the target loses them: this history, and the closed ones around it. */
+  private remembered: readonly HistoryEntry[] = [];
+  private rewrittenMs = Number.NEGATIVE_INFINITY;
+  private heldUntilMs = Number.NEGATIVE_INFINITY;
+  private releases = 0;
 
   constructor(archive: Archive, clock: Clock) {
     this.archive = archive;
     this.clock = clock;
   }
 
-  async maintain({ predecessor, wasMissing, isFollowed, knowsStandby }: WriterState): Promise<void> {
+  /** Whether the last renewal is so recent that no successor can have started. */
+  get holdsLease(): boolean {
+    return this.clock.monotonic() < this.heldUntilMs;
+  }
+
+  /** Call it when a successor no longer has to wait: after a fence, and before a pause is recorded. */
+  release(): void {
+    this.heldUntilMs = Number.NEGATIVE_INFINITY;
+    this.releases++;
+  }
+
+  async maintain({ open, predecessor, hasStandby, timeoutSeconds }: WriterState): Promise<void> {
     const { archive, clock } = this;
-    const { path, ownership } = archive;
-    await ownership.update((record): OwnershipRecord => {
-      const claimed = claim(record, path, predecessor);
-      if (!isFollowed) return forgetStandbys(claimed, path);
-      return knowsStandby ? acknowledgeStandbys(claimed, path) : claimed;
+    const acknowledge = (standby: StandbyEntry): StandbyEntry[] => {
+      const { enrolledMs, isAcknowledged } = standby;
+      if (enrolledMs === undefined) return [{ ...standby, isAcknowledged: false }];
+      if (clock.now() - enrolledMs > RETIRED_MS) return [];
+      return [{ ...standby, isAcknowledged: isAcknowledged || (hasStandby && timeoutSeconds !== undefined) }];
+    };
+    const changesOf = ({ lease, standbys }: HistoryEntry, legacy?: LegacyState): Partial<HistoryEntry> => ({
+      lease: {
+        renewedMs: lease?.renewedMs ?? 0,
+        timeoutSeconds: hasStandby ? (timeoutSeconds ?? (lease ?? legacy)?.timeoutSeconds) : undefined,
+      },
+      standbys: standbys.flatMap(acknowledge),
+      isLost: undefined,
     });
-    if (!wasMissing && clock.monotonic() - this.renewedMs < RENEW_MS) return;
-    await archive.fence.notes.recordClaim();
+    const claimed = (latest: OwnershipRecord): OwnershipRecord =>
+      claim(this.withLostEntries(latest, archive.ownership), archive.path, predecessor);
+    let record = await archive.ownership.update(claimed);
+    for (const { archive: history, entry } of open) {
+      // An entry that has just been written again after a loss waits for the next check, which knows its standbys.
+      const wasLost = entry.lease === undefined && entryOf(record, entry.folder)?.lease !== undefined;
+      if (wasLost || JSON.stringify({ ...entry, ...changesOf(entry) }) === JSON.stringify(entry)) continue;
+      await history.fence.update(changesOf);
+      record = await archive.ownership.read();
+    }
     // After a promotion from another namespace or name, that name's record is what stops the former primary.
-    const { histories } = await ownership.read();
-    const stores = [path, ...histories.flatMap((entry) => entry.predecessor ?? [])].map(
-      (one) => archive.other(one).ownership,
-    );
-    for (const store of new Map(stores.map((one) => [one.directory, one])).values()) await store.renew();
-    this.renewedMs = clock.monotonic();
+    const related = record.histories.flatMap((entry) => [entry.predecessor ?? entry.folder, ...(entry.undone ?? [])]);
+    const stores = new Set([archive.path, ...related].map((folder) => archive.other(folder).ownership));
+    const entries = [...record.histories];
+    for (const store of [...stores].slice(1))
+      entries.push(...(await store.update((latest) => this.withLostEntries(latest, store))).histories);
+    this.remembered = entries.filter((entry) => entry.folder === archive.path || isClosed(entry));
+    if (clock.monotonic() - this.rewrittenMs < REWRITE_MS) return;
+    for (const store of stores) await store.rewrite();
+    this.rewrittenMs = clock.monotonic();
+  }
+
+  /**
+   * Renews the lease of the current history and of the `earlier` open ones, from which a standby could take over too.
+   * Resolves to the recorded lease, or to undefined if a history is closed or lost, or the members are paused.
+   */
+  async renew(earlier: readonly Archive[]): Promise<HistoryEntry['lease']> {
+    const { archive, clock, releases } = this;
+    const startMs = clock.monotonic();
+    const renewedMs = clock.now();
+    const isRenewable = (entry: HistoryEntry | undefined): boolean => {
+      if (entry?.lease === undefined || isClosed(entry)) return false;
+      return entry.folder !== archive.path || (isClaimed(entry) && entry.stop?.hasEnded !== false);
+    };
+    const firstRead = new Map<string, number | undefined>();
+    // A concurrent renewal serves as well as this one, which therefore does not overwrite it.
+    const renewed = (record: OwnershipRecord, { path }: Archive): OwnershipRecord =>
+      change(record, path, ({ lease }) => {
+        if (!firstRead.has(path)) firstRead.set(path, lease?.renewedMs);
+        return lease?.renewedMs === firstRead.get(path) ? { lease: { ...lease, renewedMs } } : {};
+      });
+    let lease: HistoryEntry['lease'];
+    for (const [store, histories] of Map.groupBy([archive, ...earlier], ({ ownership }) => ownership)) {
+      const isOpen = (record: OwnershipRecord): boolean =>
+        histories.every(({ path }) => isRenewable(entryOf(record, path)));
+      const stored = await store.update((record) => (isOpen(record) ? histories.reduce(renewed, record) : record));
+      if (!isOpen(stored)) return undefined;
+      lease ??= entryOf(stored, archive.path)?.lease;
+    }
+    if (releases === this.releases) this.heldUntilMs = startMs + 1_000 * (lease?.timeoutSeconds ?? 0);
+    return lease;
+  }
+
+  private withLostEntries(record: OwnershipRecord, { directory }: RecordStore): OwnershipRecord {
+    const restore = (latest: OwnershipRecord, entry: HistoryEntry): OwnershipRecord =>
+      change(latest, entry.folder, (stored) => (isClaimed(stored) || isClosed(stored) ? {} : entry));
+    return this.remembered.filter(({ folder }) => folder.startsWith(directory)).reduce(restore, record);
   }
 }

@@ -8,13 +8,14 @@ import {
   PutObjectCommand,
   type PutObjectCommandInput,
   S3Client,
+  type S3ServiceException,
 } from '@aws-sdk/client-s3';
 import { CodedError } from '@sluice/kit';
 import type { Clock } from '@sluice/runtime/clock';
 import { errors } from '../../errors.ts';
 import { createAgent } from '../cloud/proxy.ts';
 import { STALL_MS, uploadLimitMs, type Watchdog, withStallTimeout } from '../stall-timeout.ts';
-import type { StoredObject, Target } from '../target.ts';
+import { type StoredObject, type Target, unconditional } from '../target.ts';
 import type { CredentialSource } from './credentials.ts';
 
 export interface S3Options {
@@ -90,7 +91,12 @@ export class S3Target implements Target {
     return this.request('write to', (client, { signal }) =>
       client.send(command, { abortSignal: signal }).then(
         () => true,
-        (error: Error) => (error.name === 'PreconditionFailed' ? false : Promise.reject(error)),
+        (error: S3ServiceException) => {
+          if (error.name === 'PreconditionFailed') return false;
+          throw error.name === 'NotImplemented' || error.$metadata?.httpStatusCode === 501
+            ? unconditional(this)
+            : error;
+        },
       ),
     );
   }

@@ -2,22 +2,26 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { backupKeys, quorumKeys } from '@sluice/contract';
-import { createProcessKey, openLog } from '@sluice/kit';
+import { createProcessKey, openLog, openRenewal } from '@sluice/kit';
 import { systemClock } from '@sluice/runtime/clock';
 import { createLogger, createMetrics, createRegistry } from '@sluice/runtime/telemetry';
-import { afterEach, beforeAll, expect, test } from 'vitest';
+import { afterEach, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { logProgram } from '../../../../test-harness/servers/replicated-log.ts';
 import { LONG_TAG } from '../../../../test-harness/tier.ts';
 import { until } from '../../log/replicated/testing/until.ts';
 import { digest } from '../../log/snapshot.ts';
 import { Store } from '../../log/store.ts';
+import { CommandGate } from '../../members/command-gate.ts';
+import { sendRenewal } from '../../members/renewal.ts';
 import { hostOf, leaderAmong, type Pods, place, startPods } from '../../members/testing/pods.ts';
 import { Archive } from '../archive.ts';
 import { FolderTarget } from '../folder-target.ts';
 import { backupMetrics } from '../metrics.ts';
+import { enroll } from '../ownership/record.ts';
 import { recover } from '../recover.ts';
 import { restore } from '../restore.ts';
 import { encryptionKey } from '../seal.ts';
+import { MemoryTarget } from '../testing/memory-target.ts';
 import { BackupService } from './backup-service.ts';
 import { BookLeases } from './book-leases.ts';
 
@@ -49,6 +53,8 @@ function startService({ leases, peerPort }: Pods, archive: Archive): BackupServi
     leases: new BookLeases({ ...where, pin: key.pin }),
     connect: (pod, entry, pins) =>
       openLog({ ...key, isPeer: (pin) => pins.has(pin) }, { host: hostOf(pod), port: peerPort }, entry),
+    openRenewal: (pod, pins) =>
+      openRenewal({ ...key, isPeer: (pin) => pins.has(pin) }, { host: hostOf(pod), port: peerPort }).then(sendRenewal),
     dueAfter: () => Number.POSITIVE_INFINITY,
     metrics: createMetrics(backupMetrics, createRegistry()),
   });
@@ -125,3 +131,18 @@ test('members that started over are not appended to the old history', {
   await until('the stop', () => leases.annotation('spot-backup', backupKeys.state) === 'SLUICE_BACKUP_DIVERGED');
   expect(digest((await restore(archive)).exchange)).toBe(expected);
 });
+
+test('a member receives the renewal of its lease over its peer port', async () => {
+  const renewals: number[] = [];
+  const awaitRenewal = vi.spyOn(CommandGate.prototype, 'awaitRenewal');
+  awaitRenewal.mockReturnValue((seconds) => renewals.push(seconds));
+  onTestFinished(() => awaitRenewal.mockRestore());
+  pods = await startPods(1);
+  pods.leases.make('spot-backup');
+  pods.leases.annotate('spot-leader', quorumKeys.backup, 'spot-backup');
+  const keys = async () => ({ current: undefined, all: [] });
+  const archive = new Archive({ target: new MemoryTarget(), folder: 'ns/spot/1/', keys });
+  await archive.ownership.update((record) => enroll(record, archive.path, 'standby', systemClock.now()));
+  service = startService(pods, archive);
+  await vi.waitFor(() => expect(renewals).toContain(60), 60_000);
+}, 90_000);

@@ -53,7 +53,7 @@ describe('health', () => {
     const keys = () => Promise.reject(new CodedError(errors.backupSecret, 'The key is missing.'));
     await rig.start(new Archive({ target: rig.target, folder: FOLDER, keys }));
     expect([rig.lease('state'), rig.lease('sentence')]).toEqual(['SLUICE_BACKUP_SECRET', 'The key is missing.']);
-    expect(rig.target.names(FOLDER)).toEqual([`${FOLDER}writer/claimed`]);
+    expect(rig.target.names(FOLDER)).toEqual([]);
   });
 
   test('no backup is written before a member has been reached', async () => {
@@ -61,7 +61,7 @@ describe('health', () => {
     await rig.start();
     await rig.clock.advance(45_000);
     expect(rig.lease('state')).toBe('SLUICE_BACKUP_NO_MEMBER');
-    expect(rig.target.names(FOLDER)).toEqual([`${FOLDER}writer/claimed`]);
+    expect(rig.target.names(FOLDER)).toEqual([]);
   });
 
   test('the range stops growing while the members are unreachable, and a compacted log leaves a reported gap', async () => {
@@ -86,7 +86,7 @@ describe('health', () => {
     ['verification', 'read', '/snapshot-'],
     ['merging', 'read', '/log-'],
     ['pruning', 'remove', ''],
-    ['a listing', 'list', ''],
+    ['a listing of the history', 'list', FOLDER],
   ] as const)('log shipping does not wait for %s', async ([, hanging, text]) => {
     await rig.start();
     let held = 0;

@@ -11,6 +11,7 @@ import type { ShutdownStep } from '@sluice/kit';
 import { pause } from '@sluice/runtime/clock';
 import type { Metrics } from '@sluice/runtime/telemetry';
 import { errors, hasCode } from '../../errors.ts';
+import type { Renewal } from '../../members/renewal.ts';
 import { Archiver, type ArchiverOptions } from '../archiver.ts';
 import { FenceWatch } from '../fencing/fence-watch.ts';
 import type { backupMetrics } from '../metrics.ts';
@@ -37,17 +38,20 @@ export interface BackupServiceOptions extends ArchiverOptions {
    * `pins`.
    */
   readonly connect: (pod: string, entry: number, pins: ReadonlySet<string>) => Promise<LogConnection>;
+  /** Opens a connection on which a member awaits a renewal of the lease. */
+  readonly openRenewal: (pod: string, pins: ReadonlySet<string>) => Promise<Renewal>;
   /** Returns the time of the first scheduled snapshot after `timeMs`. */
   readonly dueAfter: (timeMs: number) => number;
   readonly metrics: Metrics<typeof backupMetrics>;
 }
 
-type Task = 'fences' | 'restore check' | 'report' | 'ship' | 'snapshot' | 'tidy';
+type Task = 'fences' | 'lease' | 'restore check' | 'report' | 'ship' | 'snapshot' | 'tidy';
 
 /** The interval between log uploads, between Lease updates, and between checks for whether a snapshot is due. */
 const STEP_MS = 5_000;
 /** The interval between the steps of a check that a member or the operator waits for. */
 const POLL_MS = 1_000;
+const RENEW_MS = 10_000;
 const TIDY_MS = 300_000;
 const RETRY_MS = 15_000;
 const RECONNECT_MS = 1_000;
@@ -85,6 +89,7 @@ export class BackupService {
   private connection: LogConnection | undefined;
   private readonly problems = new Map<Task, Problem>();
   private reportedMs: number;
+  private renewedMs = Number.NEGATIVE_INFINITY;
   /** The log index that the connection to a member has reached, and when it last advanced or was opened. */
   private followed = { entry: 0, atMs: 0 };
   /** When the archiver was last ready to take a snapshot. */
@@ -133,6 +138,8 @@ export class BackupService {
       this.stopping.abort();
       this.connection?.destroy();
       this.archiver?.close();
+      // A full lease gives the next backup pod the most time to start.
+      const renewal = this.renewLease().catch(() => undefined);
       // Do not fail the shutdown because the history is diverged or closed. A retry would not succeed either.
       await this.archiver
         ?.flush()
@@ -141,7 +148,7 @@ export class BackupService {
             hasCode(error, errors.backupDiverged, errors.backupFenced, errors.backupSuperseded) ||
             Promise.reject(error),
         );
-      await this.reportLast();
+      await Promise.all([this.reportLast(), renewal]);
     },
   };
 
@@ -150,7 +157,7 @@ export class BackupService {
     await Promise.all(this.loops);
   }
 
-  private repeat(task: Task, intervalMs: number, step: () => Promise<void>): void {
+  private repeat(task: Task, intervalMs: number, step: () => Promise<unknown>): void {
     const { clock } = this.options;
     const { signal } = this.stopping;
     const loop = async (): Promise<void> => {
@@ -217,9 +224,7 @@ export class BackupService {
     // A lost history is exempt, because its undo needs a snapshot and it confirms no standby.
     const isUnrecorded =
       this.members.lineage?.includes(this.options.archive.path) === false && !this.fences.isHistoryLost;
-    // The new history of a replaced order book has no fence of its own, so it could be selected as the current one.
-    const isReplaced = this.fences.isFenced ?? this.members.wasReplaced === true;
-    if (archiver.backups.range === undefined && (isUnrecorded || isReplaced)) return;
+    if (archiver.backups.range === undefined && (isUnrecorded || !this.fences.mayStartHistory)) return;
     const requests = this.leader
       .fulfillable(archiver.exchange.sequence)
       .filter((uid) => !snapshots.some((record) => record.requests.includes(uid)));
@@ -264,17 +269,37 @@ export class BackupService {
     this.inherited = parseBackups(annotations);
     this.repeat('ship', STEP_MS, () => this.ship());
     this.repeat('fences', POLL_MS, () => this.checkFences());
+    this.repeat('lease', POLL_MS, async () => clock.monotonic() - this.renewedMs < RENEW_MS || this.renewLease());
     this.repeat('restore check', STEP_MS, () => this.checkRestore());
   }
 
   private async checkFences(): Promise<void> {
     const { members, lastCheck, isClosing, fences } = this;
-    const { mayUndo, ignoredHistory } = this.directives;
+    const { mayUndo, ignoredHistory, removedFence } = this.directives;
     const lineage = [...(lastCheck?.folders ?? []), ...(members.lineage ?? [])];
     // The undo of a promotion restores a snapshot, which must not wait for the next housekeeping pass.
     if (fences.isHistoryLost) await this.archiver?.audit();
-    if (await fences.check({ ...members, lineage, lastCheck, isClosing, mayUndo, ignoredHistory })) this.hasNews = true;
+    const questions = { ...members, lineage, lastCheck, isClosing, mayUndo, ignoredHistory, removedFence };
+    if (await fences.check(questions)) this.hasNews = true;
     if (fences.recordProblem !== undefined) throw fences.recordProblem;
+  }
+
+  /** It uses the members that were last read, so it works while the API server is unavailable. */
+  private async renewLease(): Promise<void> {
+    const { clock, openRenewal } = this.options;
+    const { pods, pins } = this.members;
+    if (!this.fences.hasLease) return;
+    const opened = await Promise.all(pods.map((pod) => openRenewal(pod, pins).catch(() => undefined)));
+    const renewals = opened.filter((one) => one !== undefined);
+    // Without a member, the lease must expire, so that the standby can be promoted.
+    if (renewals.length === 0) return;
+    let seconds: number | undefined;
+    try {
+      seconds = await this.fences.renew();
+      this.renewedMs = clock.monotonic();
+    } finally {
+      for (const renewal of renewals) renewal.end(seconds);
+    }
   }
 
   private async checkRestore(): Promise<void> {
@@ -322,7 +347,7 @@ export class BackupService {
   /** Returns the health of the backups, or undefined while the archive is being opened and no problem is known. */
   private health(): Problem | 'ok' | undefined {
     const { archiver, problems } = this;
-    const failure = problems.get('ship') ?? problems.get('snapshot') ?? problems.get('fences');
+    const failure = problems.get('ship') ?? problems.get('snapshot') ?? problems.get('fences') ?? problems.get('lease');
     if (failure !== undefined) return failure;
     if (archiver?.isReady === false && this.options.clock.monotonic() - this.readyMs >= MAX_LAG_MS) return noMember;
     const { sequence } = this.backups;

@@ -54,7 +54,6 @@ export class BookLeases {
   async members(): Promise<BookMembers> {
     const { book } = this.options;
     const leader = await this.read(`${book}-leader`);
-    // Without the operator's directives, the backup pod would withdraw the fence timeout that the members still rely on.
     if (leader === undefined) throw new Error(`The operator has not created the Lease ${book}-leader yet.`);
     const { members, sequence } = leaderReport.read(leader);
     // Before the leader has listed the members, as in a recreated Lease, any of the desired ones may hold data.
@@ -65,6 +64,7 @@ export class BookLeases {
     const pods = [...known.filter((pod) => pod !== holder), ...known.filter((pod) => pod === holder)];
     const leases = await Promise.all(pods.map((pod) => this.read(pod)));
     const reports = leases.map((lease) => memberReport.read(lease));
+    const started = reports.filter(({ hasOwnData, checkRequest }) => hasOwnData === true || isIdentifier(checkRequest));
     return {
       pods,
       pins: new Set(reports.flatMap(({ pin }) => pin ?? [])),
@@ -77,7 +77,10 @@ export class BookLeases {
       knowsStandby: reports.some(({ knowsStandby }) => knowsStandby === true),
       bootstrappedFrom: directives.bootstrappedFrom,
       stop: stopOf(reports, directives.pause),
-      timeoutSeconds: directives.fenceTimeoutSeconds,
+      timeoutSeconds: enforcedTimeout(reports),
+      isRecovered: directives.isRecovered,
+      dataSequence: started.length === 0 ? undefined : Math.max(...started.map((one) => Number(one.sequence ?? 0))),
+      isRunning: started.some(({ checkRequest }) => checkRequest === undefined),
       sequence: Number(sequence ?? 0),
       renewedMs: sequence === undefined ? undefined : Date.parse(renewTime ?? '') || undefined,
     };
@@ -115,6 +118,13 @@ export class BookLeases {
     const { client, namespace } = this.options;
     return client.get(Lease, { namespace, name }, { timeoutMs: TIMEOUT_MS });
   }
+}
+
+/** Returns the longest fence timeout of the members, or 0 if one has turned it off. Undefined unless all report one. */
+function enforcedTimeout(reports: readonly ValuesOf<typeof memberReport>[]): number | undefined {
+  const timeouts = reports.flatMap(({ fenceTimeoutSeconds }) => fenceTimeoutSeconds ?? []);
+  if (timeouts.includes(0)) return 0;
+  return timeouts.length > 0 && timeouts.length === reports.length ? Math.max(...timeouts) : undefined;
 }
 
 function stopOf(reports: readonly ValuesOf<typeof memberReport>[], id: string | undefined): FenceQuestions['stop'] {

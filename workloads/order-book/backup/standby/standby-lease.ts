@@ -4,6 +4,10 @@ import { type KubeClient, Lease } from '@sluice/runtime/kube';
 export interface StandbyDirectives {
   readonly isPromotionRequested: boolean;
   readonly mayPromoteUnconfirmed?: boolean | undefined;
+  readonly isForced?: boolean | undefined;
+  readonly removedFence?: string | undefined;
+  /** Whether the previous report, which may be from an earlier process, refused the request. */
+  readonly wasRefused?: boolean | undefined;
   readonly shape: DataShape | undefined;
 }
 
@@ -28,8 +32,15 @@ export function reportToLease(
       await client.replace(Lease, { ...lease, metadata }, timeout);
     }
     // The recovery ID starts with the OrderBook's UID. A Lease from a cluster backup names an earlier UID.
-    const { promote, mayPromoteUnconfirmed, shape } = leaderDirectives.read(lease);
+    const {
+      promote,
+      mayPromoteUnconfirmed,
+      isPromotionForced: isForced,
+      removedFence,
+      shape,
+    } = leaderDirectives.read(lease);
     const isPromotionRequested = promote !== undefined && report.recoveryId.startsWith(`${promote}-`);
-    return { isPromotionRequested, mayPromoteUnconfirmed, shape };
+    const wasRefused = leaderReport.read(lease).standby?.isRefused;
+    return { isPromotionRequested, mayPromoteUnconfirmed, isForced, removedFence, wasRefused, shape };
   };
 }

@@ -1,4 +1,4 @@
-import { fenceKeys, type StandbyReport, standbyKeys } from '@sluice/contract';
+import { fenceKeys, leaderDirectives, parseFenceCheck, type StandbyReport, standbyKeys } from '@sluice/contract';
 import { createLogger } from '@sluice/runtime/telemetry';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { digest } from '../../log/snapshot.ts';
@@ -6,11 +6,10 @@ import { Leases } from '../../members/testing/leases.ts';
 import { laterTimeline } from '../histories.ts';
 import { claim } from '../ownership/record.ts';
 import type { Keyring } from '../seal.ts';
-import { BackupRig, FOLDER, HOUR_MS, keyring } from '../testing/backup-rig.ts';
+import { BackupRig, HOUR_MS, keyring } from '../testing/backup-rig.ts';
 import { Standby } from './standby.ts';
 import { reportToLease } from './standby-lease.ts';
 
-const FENCE = `${FOLDER}fenced`;
 let rig: BackupRig;
 beforeEach(async () => {
   rig = new BackupRig();
@@ -27,7 +26,10 @@ function startStandby(uid = 'a', keys?: Keyring) {
     /** The digest of the state with which it was promoted. */
     promoted: undefined as string | undefined,
     report: (): StandbyReport => JSON.parse(leases.annotation('spot-leader', standbyKeys.report) ?? '{}'),
-    request: (value = uid) => leases.annotate('spot-leader', standbyKeys.promote, value),
+    request(value = uid) {
+      leases.annotate('spot-leader', standbyKeys.promote, value);
+      leases.annotate('spot-leader', leaderDirectives.keyOf('isPromotionForced'), 'true');
+    },
   };
   const report = reportToLease(leases.client, 'ns', 'spot-leader');
   const options = { clock: rig.clock, log: createLogger('test', 'silent'), archive: rig.archive(keys), report };
@@ -44,7 +46,24 @@ function startStandby(uid = 'a', keys?: Keyring) {
   return standby;
 }
 
-const settle = () => rig.clock.advance(30_000);
+/** It is longer than a promotion waits for the lease. */
+const settle = () => rig.clock.advance(100_000);
+const holder = (archive = rig.archive()) => archive.fence.holder();
+
+function ignoreConditions(): void {
+  rig.target.create = (name, content) => rig.target.write(name, content).then(() => true);
+}
+
+test('a standby that is refused by a store without conditional writes leaves nothing', async () => {
+  ignoreConditions();
+  const stored = () => [...rig.target.objects].filter(([name]) => !/head-|log-/.test(name));
+  const before = stored();
+  const standby = startStandby();
+  await settle();
+  expect(standby.report().problem?.code).toBe('SLUICE_BACKUP_NO_CONDITIONAL_WRITES');
+  expect(stored()).toEqual(before);
+  expect(parseFenceCheck(rig.book.annotations[fenceKeys.check])?.hasStandby).toBe(false);
+});
 
 describe('a standby', () => {
   test('reads each object once while it follows, and is promoted with every archived order', async () => {
@@ -84,7 +103,7 @@ describe('a standby', () => {
   test('ignores a request for another UID', async () => {
     startStandby('abc').request('ab');
     await settle();
-    expect(rig.target.names(FENCE)).toEqual([]);
+    expect(await holder()).toBeUndefined();
   });
 
   test.for<[string, string, () => unknown]>([
@@ -93,13 +112,9 @@ describe('a standby', () => {
     [
       'may not write',
       'SLUICE_BACKUP_UNAVAILABLE',
-      () => rig.target.refuse((operation, name) => operation === 'write' && name.includes('fence')),
+      () => rig.target.refuse((operation, name) => operation === 'write' && name.includes('ownership')),
     ],
-    [
-      'has no conditional writes',
-      'SLUICE_BACKUP_NO_CONDITIONAL_WRITES',
-      () => Object.assign(rig.target, { create: async () => true }),
-    ],
+    ['has no conditional writes', 'SLUICE_BACKUP_NO_CONDITIONAL_WRITES', ignoreConditions],
     [
       'follows a timeline without backups',
       'SLUICE_BACKUP_NONE',
@@ -107,13 +122,13 @@ describe('a standby', () => {
     ],
   ])('that %s reports it in advance, and does not fence the primary', async ([, code, breakIt]) => {
     await breakIt();
-    await settle();
+    await rig.clock.advance(30_000);
     const standby = startStandby('a', keyring('first'));
-    await settle();
+    await rig.clock.advance(30_000);
     expect(standby.report().problem?.code).toBe(code);
     standby.request();
     await settle();
-    expect([standby.promoted, rig.target.names(FENCE)]).toEqual([undefined, []]);
+    expect([standby.promoted, await holder()]).toEqual([undefined, undefined]);
   });
 
   test('finishes an interrupted promotion without a request', async () => {
@@ -132,7 +147,7 @@ describe('a standby', () => {
     const standby = startStandby();
     await settle();
     expect(standby.report().problem?.code).toBe('SLUICE_BACKUP_NONE');
-    expect(rig.target.names('ns/spot/recreated-2/fenced')).toEqual([]);
+    expect(await holder(recreated.sibling('recreated-2'))).toBeUndefined();
   });
 
   test('loses to another that is promoted at the same time', async () => {
@@ -140,9 +155,9 @@ describe('a standby', () => {
     await settle();
     // Hold both writes until each standby has seen that there is no fence.
     const held = Promise.withResolvers<void>();
-    rig.target.before = (operation, name) => operation === 'write' && name === FENCE && held.promise;
+    rig.target.before = (operation, name) => operation === 'write' && name.includes('ownership') && held.promise;
     for (const standby of both) standby.request();
-    await settle();
+    await rig.clock.advance(5_000);
     held.resolve();
     await settle();
     const outcomes = both.map(({ promoted, report }) => promoted ?? report().problem?.code);
@@ -150,7 +165,7 @@ describe('a standby', () => {
   });
 });
 
-test('the backup pod changes nothing in a fenced history, and continues when the fence is deleted', async () => {
+test('the backup pod changes nothing in a fenced history, and continues when the fence is removed', async () => {
   await rig.archive().fence.acquire('standby');
   const before = new Map(rig.target.objects);
   await rig.order(3);
@@ -162,7 +177,8 @@ test('the backup pod changes nothing in a fenced history, and continues when the
   await rig.start();
   expect(rig.book.annotations[fenceKeys.isPresent]).toBe('true');
   rig.target.heal();
-  rig.target.objects.delete(FENCE);
+  const { fence } = rig.archive();
+  await fence.remove(await fence.inspect());
   await settle();
   expect([rig.lease('state'), rig.book.annotations[fenceKeys.isPresent]]).toEqual(['ok', 'false']);
   expect(await rig.restored()).toBe(rig.newest);

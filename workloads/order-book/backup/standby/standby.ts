@@ -5,7 +5,8 @@ import type { Logger } from '@sluice/runtime/telemetry';
 import type { Archive } from '../archive.ts';
 import { checkShape } from '../check-shape.ts';
 import { skippedSequence, skipUnarchived, undoneRanges } from '../fencing/take-over.ts';
-import { enroll, setPredecessor, setSuccessor } from '../ownership/record.ts';
+import { backedUpMs, LeaseWatch } from '../ownership/lease.ts';
+import { enroll, isClaimed, setPredecessor, setSuccessor } from '../ownership/record.ts';
 import { resultOf } from '../recover.ts';
 import { ContinuousRestore, type Restored } from '../restore.ts';
 import { type Problem, problemOf } from '../service/lease-report.ts';
@@ -30,11 +31,8 @@ const FOLLOW_MS = 15_000;
 const PROMOTION_RETRY_MS = 3_000;
 /** How long a standby that has enrolled looks for the primary's acknowledgement at the shorter interval. */
 const ACKNOWLEDGEMENT_MS = 60_000;
-/** How often the standby checks that it could write the fence, so that a revoked permission shows before a disaster. */
-const VERIFY_TARGET_MS = 3_600_000;
-/** Added to the primary's timeout for the commands that it has in flight, and for clocks that run at different rates. */
-const IN_FLIGHT_MS = 5_000;
-const CLOCK_RATE = 1.1;
+/** How often the standby enrolls again. That also shows a revoked permission to write before a disaster. */
+const ENROLL_MS = 900_000;
 
 /** Keeps a copy of an order book current from its backups until a promotion is requested. */
 export class Standby {
@@ -47,8 +45,10 @@ export class Standby {
   private verifiedMs = Number.NEGATIVE_INFINITY;
   private enrolledMs = Number.NEGATIVE_INFINITY;
   private isConfirmed = true;
-  /** When this process learned that it holds the last of the fences. */
-  private fencedMs: number | undefined;
+  private readonly lease: LeaseWatch;
+  private hasFence = false;
+  /** `requested` once the lease has been read after the request, so that a further renewal is a later one. */
+  private request: 'none' | 'requested' | 'refused' = 'none';
 
   constructor(options: StandbyOptions) {
     this.options = options;
@@ -56,6 +56,7 @@ export class Standby {
     const id = `${recoveryId}-${hash('sha256', archive.description).slice(0, 8)}`;
     this.self = { id, recoveryId, ownFolder };
     this.archive = options.archive;
+    this.lease = new LeaseWatch(options.clock);
     this.copy = new ContinuousRestore(options.archive);
   }
 
@@ -64,7 +65,7 @@ export class Standby {
     const { clock, log } = this.options;
     for (let attemptedMs = Number.NEGATIVE_INFINITY; ; await pause(clock, LEASE_MS)) {
       const directives = await this.report();
-      const isUrgent = directives.isPromotionRequested || this.fencedMs !== undefined || this.awaitsPrimary;
+      const isUrgent = directives.isPromotionRequested || this.hasFence || this.awaitsPrimary;
       if (clock.monotonic() - attemptedMs < (isUrgent ? PROMOTION_RETRY_MS : FOLLOW_MS)) continue;
       try {
         const promoted = await this.step(directives);
@@ -81,31 +82,47 @@ export class Standby {
 
   /** Resolves to the final state if the standby is promoted. */
   private async step(directives: StandbyDirectives): Promise<Restored | undefined> {
-    const { isPromotionRequested, mayPromoteUnconfirmed = false, shape } = directives;
-    const { clock, log, recoveryId } = this.options;
-    const primary = await findPrimary(this.options.archive, this.self, isPromotionRequested);
-    this.moveTo(primary.source);
+    const { isPromotionRequested, mayPromoteUnconfirmed = false, isForced = false, shape } = directives;
+    const { log, recoveryId } = this.options;
+    let primary = await this.findPrimary(directives);
     // A promotion that has written a fence must finish, even if the request was withdrawn.
     if (primary.unfenced.length === primary.open.length) {
-      this.fencedMs = undefined;
+      this.hasFence = false;
+      const lease = this.lease.observe(primary.states, await backedUpMs(primary.source));
       // Catch up first, so that a standby that cannot take over does not stop the primary.
       await this.follow(primary, shape);
       if (!isPromotionRequested || !(primary.isConfirmed || mayPromoteUnconfirmed)) return undefined;
+      // A refusal lasts, because the request must not take effect by surprise in a later outage of the primary.
+      if (this.request === 'none') this.request = 'requested';
+      else if (lease === 'renewed') this.request = 'refused';
+      const hasExpired = lease === 'expired' && this.request !== 'refused';
+      if (!isForced && !hasExpired && !hasStopped(primary, this.position?.sequence)) return undefined;
     } else if (primary.unfenced.length > 0) {
       // The primary may have started a timeline since the first fence. Once fenced, it would never upload a snapshot.
       await this.copy.catchUp();
     }
     for (const { fence, description } of primary.unfenced) {
       if (!(await fence.acquire(recoveryId))) return undefined;
-      this.fencedMs = clock.monotonic();
       log.info({ backups: description }, 'fenced the primary');
     }
-    return this.takeOver(primary);
+    this.hasFence = true;
+    // The lease may have been renewed just before the fence.
+    if (primary.unfenced.length > 0) primary = await this.findPrimary(directives);
+    return primary.unfenced.length === 0 ? this.takeOver(primary, isForced) : undefined;
+  }
+
+  private async findPrimary(directives: StandbyDirectives): Promise<Primary> {
+    const { archive: start } = this.options;
+    // Without its record, the first history no longer leads to the one that this process has reached.
+    const isRecorded = isClaimed((await start.fence.inspect()).entry);
+    const primary = await findPrimary(isRecorded ? start : this.archive, this.self, directives);
+    this.moveTo(primary.source);
+    return primary;
   }
 
   private get awaitsPrimary(): boolean {
     const isRecent = this.options.clock.monotonic() - this.enrolledMs < ACKNOWLEDGEMENT_MS;
-    return !this.isConfirmed && isRecent && this.fencedMs === undefined;
+    return !this.isConfirmed && isRecent && !this.hasFence;
   }
 
   private moveTo(archive: Archive): void {
@@ -126,27 +143,28 @@ export class Standby {
     this.position = position;
     this.isConfirmed = isConfirmed;
     if (shape !== undefined) checkShape(restored.exchange, shape);
-    if (isEnrolled && clock.monotonic() - this.verifiedMs < VERIFY_TARGET_MS) return;
-    await archive.fence.verifyTarget();
-    await archive.ownership.update((record) => enroll(record, archive.path, self.id));
+    if (isEnrolled && clock.monotonic() - this.verifiedMs < ENROLL_MS) return;
+    await archive.ownership.verifyTarget();
+    await archive.fence.notifyLegacyWriter('fence-probe');
+    const nowMs = clock.now();
+    await archive.ownership.update((record) => enroll(record, archive.path, self.id, nowMs));
     this.verifiedMs = clock.monotonic();
     if (!isEnrolled) this.enrolledMs = this.verifiedMs;
   }
 
-  /** Resolves to undefined while a primary with a fence timeout may still accept commands. */
-  private async takeOver({ source, open }: Primary): Promise<Restored | undefined> {
-    const { clock, ownFolder, recoveryId } = this.options;
-    this.fencedMs ??= clock.monotonic();
+  /** Resolves to undefined while the primary may still accept commands. */
+  private async takeOver(primary: Primary, isForced: boolean): Promise<Restored | undefined> {
+    const { source, open, states } = primary;
+    const { ownFolder, recoveryId } = this.options;
+    const lease = this.lease.observe(states, await backedUpMs(source));
     const restored = { ...(await this.copy.catchUp()), history: source.history };
     const { sequence } = restored.exchange;
-    const notes = await Promise.all(open.map(({ fence }) => fence.notes.read(sequence)));
-    const hasStopped = notes.at(-1)?.hasStopped === true;
-    const timeoutSeconds = Math.max(...notes.map((one) => one.timeoutSeconds));
-    const waitMs = hasStopped || timeoutSeconds === 0 ? 0 : CLOCK_RATE * 1_000 * timeoutSeconds + IN_FLIGHT_MS;
-    if (clock.monotonic() - this.fencedMs < waitMs) return undefined;
-    await source.fence.notes.recordPromotion(recoveryId);
-    const undone = await undoneRanges(restored, source, (await source.fence.notes.promotions()) - 1);
-    const isGapless = hasStopped && undone === 0;
+    const isOrderly = hasStopped(primary, sequence);
+    const prefersAvailability = isForced && states.every(({ timeoutSeconds }) => timeoutSeconds === 0);
+    if (lease !== 'expired' && !isOrderly && !prefersAvailability) return undefined;
+    await source.fence.recordPromotion(recoveryId);
+    const undone = await undoneRanges(restored, source, (await source.fence.inspect()).promotions - 1);
+    const isGapless = isOrderly && undone === 0;
     const successor = { folder: ownFolder, sequence };
     const floor = isGapless ? sequence : skippedSequence(sequence, undone);
     for (const { fence, ownership, path } of open) {
@@ -155,7 +173,7 @@ export class Standby {
     }
     await source.other(ownFolder).ownership.update((record) => setPredecessor(record, ownFolder, source.path));
     // An order book that was restored from the source may have claimed it before the record named this one.
-    const { unfenced } = await findPrimary(this.options.archive, this.self, true);
+    const { unfenced } = await this.findPrimary({ isPromotionRequested: true, shape: undefined });
     if (unfenced.length > 0) return undefined;
     return isGapless ? restored : skipUnarchived(restored, undone);
   }
@@ -164,17 +182,26 @@ export class Standby {
     const { log, recoveryId, report } = this.options;
     const { problem, awaitsPrimary } = this;
     try {
-      return await report({
+      const directives = await report({
         recoveryId,
         // The standby counts as starting until the primary has had time to acknowledge it.
         position: awaitsPrimary ? undefined : this.position,
         problem,
-        ...(this.fencedMs !== undefined && { hasFence: true }),
+        ...(this.hasFence && { hasFence: true }),
+        ...(this.request === 'refused' && { isRefused: true }),
         ...(!this.isConfirmed && !awaitsPrimary && { isUnconfirmed: true }),
       });
+      if (!directives.isPromotionRequested) this.request = 'none';
+      else if (directives.wasRefused === true) this.request = 'refused';
+      return directives;
     } catch (error) {
       log.warn({ err: error }, 'cannot update the leader Lease; retrying');
       return { isPromotionRequested: false, shape: undefined };
     }
   }
+}
+
+/** Whether all members of the primary are paused after command `sequence`. */
+function hasStopped({ states }: Primary, sequence: number | undefined): boolean {
+  return sequence !== undefined && states.at(-1)?.stoppedAt === sequence;
 }

@@ -1,7 +1,8 @@
 import { quorumKeys } from '@sluice/contract';
-import { createProcessKey, openLog } from '@sluice/kit';
+import { createProcessKey, openLog, openRenewal } from '@sluice/kit';
 import { type Clock, systemClock } from '@sluice/runtime/clock';
 import { createLogger, createMetrics, createRegistry } from '@sluice/runtime/telemetry';
+import { sendRenewal } from '../../members/renewal.ts';
 import { hostOf, type Pods } from '../../members/testing/pods.ts';
 import { LeaderLease } from '../../service/leader-lease.ts';
 import { archiveOf, type LocationFlags } from '../location.ts';
@@ -69,6 +70,10 @@ export function startBackupPod(pods: Pods, uid: string, target: Target, flags: L
     leases: new BookLeases({ client, clock: systemClock, namespace: 'ns', book: 'spot', pod, pin: key.pin }),
     connect: (member, entry, pins) =>
       openLog({ ...key, isPeer: (pin) => pins.has(pin) }, { host: hostOf(member), port: pods.peerPort }, entry),
+    openRenewal: (member, pins) =>
+      openRenewal({ ...key, isPeer: (pin) => pins.has(pin) }, { host: hostOf(member), port: pods.peerPort }).then(
+        sendRenewal,
+      ),
     dueAfter: () => Number.POSITIVE_INFINITY,
     metrics: createMetrics(backupMetrics, createRegistry()),
   });

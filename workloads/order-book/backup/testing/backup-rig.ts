@@ -55,6 +55,7 @@ export class BackupRig {
       verifies: true,
       leases: { members: () => this.book.leases.members(), report: (changes) => this.book.leases.report(changes) },
       connect: (...args) => this.book.connect(...args),
+      openRenewal: (...args) => this.book.openRenewal(...args),
       dueAfter: (timeMs) => timeMs - (timeMs % HOUR_MS) + HOUR_MS,
       metrics: createMetrics(backupMetrics, this.registry),
     });

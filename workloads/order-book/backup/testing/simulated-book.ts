@@ -66,7 +66,8 @@ export class SimulatedBook {
   readonly leases: BackupServiceOptions['leases'] = {
     members: async () => {
       const knowsStandby = backupReport.decode(this.annotations).fenceCheck?.hasStandby === true;
-      return { pods: ['spot-0'], pins: new Set(), fingerprints: [], hasOwnData: true, knowsStandby, ...this.renew() };
+      const member = { hasOwnData: true, isRunning: true, knowsStandby, timeoutSeconds: knowsStandby ? 60 : undefined };
+      return { pods: ['spot-0'], pins: new Set(), fingerprints: [], ...member, ...this.renew() };
     },
     report: async (changes) => {
       const before = this.annotations;
@@ -86,6 +87,11 @@ export class SimulatedBook {
       },
     };
     return this.current;
+  };
+
+  readonly openRenewal: BackupServiceOptions['openRenewal'] = async () => {
+    if (!this.isReachable) throw new Error('connection refused');
+    return { end: () => undefined };
   };
 
   /** The leader reports its sequence number at fixed intervals. */

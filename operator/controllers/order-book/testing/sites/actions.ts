@@ -1,7 +1,7 @@
 import { objectStoreUrl } from '@sluice/api';
 import { bookRequestKeys, bookRequests, currentHistory, standbyKeys, transitionKeys } from '@sluice/contract';
 import { type KubeObject, keyOf, Lease, PersistentVolumeClaim, Pod, type Resource } from '@sluice/runtime';
-import { deleteSeenFences, expireOldObjects } from './expiry.ts';
+import { expireOldObjects } from './expiry.ts';
 import type { Outage } from './host.ts';
 import type { Site } from './site.ts';
 import { BUCKET, REPLICA_BUCKET } from './stores.ts';
@@ -74,6 +74,15 @@ export const actions = {
   'restore in place': (user, site, amount) => user.restore(site, archivedSequence(site, amount)),
   'restore to a mistyped sequence number': (user, site) => user.restore(site, 99_999_999_999_999),
   promote: (user, site) => user.request(site, standbyKeys.promote),
+  // The manual has the user make sure that a primary is stopped before an unconfirmed standby is forced.
+  'force the promotion': async (user, site) => {
+    if (['Standby', 'StandbyStale', 'PromotionRefused'].includes(site.condition('Ready')?.reason ?? ''))
+      await user.forcePromotion(site);
+  },
+  'cut off the backup target, and promote': async (user, site, amount) => {
+    site.startOutage('target', 600_000 * amount);
+    await user.request(user.world.other(site), standbyKeys.promote);
+  },
   demote: (user, site) => user.request(site, transitionKeys.demote),
   'switch over': async (user, site) => {
     await user.request(site, transitionKeys.demote);
@@ -134,7 +143,6 @@ export const actions = {
     if (amount < 0.6) await user.updateKeys(user.world.other(site));
     await user.updateKeys(site);
   },
-  'expire a fence that the site has seen': async ({ world }, site) => deleteSeenFences(world, site),
   'expire old objects': async ({ world }) => expireOldObjects(world),
   'delete the ownership record': async ({ world }) => {
     for (const store of world.stores.all) store.erase(store.records);
@@ -147,6 +155,25 @@ export const actions = {
     if (!(await user.remove(site))) return;
     await loseVolume(site, site.model.peek(PersistentVolumeClaim, { ...site.key, name: 'data-spot-0' }));
     await user.reapply(site, (spec) => ({ ...spec, replicas: 1 }));
+  },
+  'restore the volumes from snapshots': async (user, site, amount) => {
+    const { log } = site.kubelet.members[0]?.volume ?? {};
+    const snapshots = site.kubelet.members.map(({ volume }) => ({ volume, texts: [...volume.texts] }));
+    if (log === undefined || snapshots.some(({ volume }) => volume.log !== log)) return;
+    const { length } = log;
+    await user.world.until(() => false, 30 + 60 * amount);
+    // Nothing can show that snapshots are outdated unless the backups have gone further.
+    const isOutdated = isListed(site) && Number(site.book?.status?.backup?.lastSequence) > log.base + length;
+    if (!isOutdated || !site.kubelet.members.every(({ volume }) => volume.log === log) || !(await user.remove(site)))
+      return;
+    await user.world.until(() => site.kubelet.members.length === 0, 20);
+    log.truncate(length);
+    for (const volume of site.kubelet.volumes.values()) volume.length = Math.min(volume.length, length);
+    for (const { volume, texts } of snapshots) {
+      volume.texts.clear();
+      for (const [name, text] of texts) volume.texts.set(name, text);
+    }
+    await user.reapply(site);
   },
   'restore to a new book of the same name': async (user, site, amount) => {
     const { record } = user.world;
@@ -167,8 +194,9 @@ export const actions = {
   'rebuild the cluster, and choose a history': async (user, site, amount) => {
     site.rebuild();
     await user.reapply(site, ({ bootstrap: _, ...spec }) => spec);
-    await user.world.until(() => site.condition('Ready')?.reason === 'EarlierHistory', 30);
-    // A restore cannot stop a writer that has left the backup target.
+    await user.world.until(() => site.condition('Ready')?.message.includes('To continue it here') === true, 90);
+    // A restore cannot stop a writer that has left the backup target, or is cut off from it and has no lease.
+    if (user.world.other(site).isDown('target')) return;
     const other = user.world.other(site).book;
     if (
       other !== undefined &&

@@ -41,6 +41,12 @@ export function backupProgram(process: Process): Program {
       site.world.record.backsUp(replicated, archive.path);
       return replicated.read(entry, () => process.isAlive && site.kubelet.member(name) === member);
     },
+    async openRenewal(name) {
+      const member = site.kubelet.member(name);
+      if (member?.isReady() !== true) throw new Error('connection refused');
+      const extend = member.awaitRenewal();
+      return { end: (seconds) => seconds && process.isAlive && extend(seconds) };
+    },
   });
   return {
     isReady: () => service.readinessProblem === undefined,

@@ -11,7 +11,7 @@ export function expireOldObjects({ stores, sites, record }: World): void {
   for (const store of stores.all) {
     const writers = sites.filter((site) => writesTo(site, store));
     for (const history of store.histories) {
-      const isOpen = !store.objects.has(`${history}/fenced`);
+      const isOpen = !store.fenced.includes(history);
       const isWritten = writers.some(({ kubelet }) => kubelet.backup?.folder() === history);
       if (!isOpen || !isWritten) store.erase(store.names(`${history}/`));
     }
@@ -23,15 +23,4 @@ export function expireOldObjects({ stores, sites, record }: World): void {
 
 function writesTo({ kubelet }: Site, { description }: Store): boolean {
   return kubelet.backup?.store.description === description.replace(REPLICA_BUCKET, BUCKET);
-}
-
-/** Deletes the fences that the members of the site have recorded on their volumes. */
-export function deleteSeenFences(world: World, { kubelet }: Site): void {
-  for (const { volume } of kubelet.members) deleteFence(world, volume.texts.get('fenced') ?? '');
-}
-
-/** `location` is a history as messages name it: `<directory> in <URL>`. */
-export function deleteFence({ stores }: World, location: string): void {
-  const [, folder, url] = /^(\S+) in (s3:[\w/-]+)/.exec(location) ?? [];
-  if (url !== undefined) stores.at(url).erase([`${folder}/fenced`]);
 }

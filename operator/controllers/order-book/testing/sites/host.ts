@@ -11,6 +11,12 @@ export const BOOK = 'spot';
 export const OUTAGES = ['target', 'api', 'broker', 'operator', 'power'] as const;
 export type Outage = (typeof OUTAGES)[number];
 
+interface Member {
+  readonly volume: Volume;
+  isReady(): boolean;
+  awaitRenewal(): (seconds: number) => void;
+}
+
 /** A site, as the programs that run there see it. */
 export interface Host {
   readonly name: string;
@@ -24,7 +30,7 @@ export interface Host {
   readonly client: KubeClient;
   readonly podClient: KubeClient;
   readonly sidecars: Sidecars;
-  readonly kubelet: { member(pod: string): { readonly volume: Volume; isReady(): boolean } | undefined };
+  readonly kubelet: { member(pod: string): Member | undefined };
   /** The number of orders whose trades the broker has not acknowledged. */
   unpublished: number;
   /** The bytes that each volume needs. A volume that has no more is full. */

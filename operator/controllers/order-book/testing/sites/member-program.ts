@@ -83,6 +83,10 @@ export class MemberProgram implements Program {
     return this.lease !== undefined && this.agent.readiness() === undefined;
   }
 
+  awaitRenewal(): (seconds: number) => void {
+    return this.gate.awaitRenewal();
+  }
+
   /** Commits a command, and returns its outcome. Returns undefined if this member rejects it. */
   submit(command: Command): Outcome | undefined {
     const { log: replicated } = this.volume;

@@ -112,7 +112,7 @@ async function recover(user: User): Promise<void> {
 
 /**
  * A standby reads the backups every 15 seconds, so it may notice a recent change of the primary only when it is promoted.
- * It may then refuse once, as long as it has not stopped the primary.
+ * It may then refuse once, as long as it has not stopped the primary, which is cut off from the backup target meanwhile.
  */
 async function promoteStandby(user: User, mayRefuse = true): Promise<void> {
   const { world } = user;
@@ -120,14 +120,14 @@ async function promoteStandby(user: User, mayRefuse = true): Promise<void> {
   const standby = world.sites.find(isStandby);
   if (standby === undefined || record.failure !== undefined) return;
   record.note(`> ${standby.name}: promote the healthy standby`);
+  world.other(standby).startOutage('target', 150_000);
   await user.request(standby, standbyKeys.promote);
-  const hasRefused = (): boolean => standby.condition('Ready')?.reason === 'StandbyFails';
+  const hasRefused = (): boolean =>
+    ['StandbyFails', 'StandbyUnconfirmed'].includes(standby.condition('Ready')?.reason ?? '');
   await world.until(() => record.isServing(standby) || hasRefused(), 150);
-  if (record.isServing(standby)) {
-    // The record fails the run if the former primary does not stop in time.
-    await world.until(() => !record.isServing(world.other(standby)), 60);
-    return;
-  }
+  world.other(standby).endOutages();
+  // The record fails the run if the former primary accepts another order.
+  if (record.isServing(standby)) return void (await world.until(() => false, 30));
   const isExcused = mayRefuse && hasRefused();
   await user.annotate(standby, { [standbyKeys.promote]: null });
   await world.until(() => false, 30);

@@ -1,10 +1,10 @@
 import { OrderBook, objectStoreUrl } from '@sluice/api';
-import { backupName, transitionKeys } from '@sluice/contract';
-import { type KubeObject, Lease, PersistentVolumeClaim, StatefulSet } from '@sluice/runtime';
+import { transitionKeys } from '@sluice/contract';
+import { type KubeObject, Lease, PersistentVolumeClaim } from '@sluice/runtime';
 import type { ModelWrite } from '@sluice/runtime/testing';
 import type { Trade } from '../../../../../workloads/order-book/exchange/trade.ts';
 import { StorageClass } from '../../observe.ts';
-import { BOOK, type Environment, OUTAGES, type Restore } from './host.ts';
+import { type Environment, OUTAGES, type Restore } from './host.ts';
 import { Lineage, Lineages } from './lineages.ts';
 import { OPERATOR } from './operator.ts';
 import type { Log, Volume } from './raft.ts';
@@ -12,12 +12,8 @@ import type { Site } from './site.ts';
 
 type World = Pick<Environment, 'clock' | 'stores'> & { other(site: Site): Site };
 
-/** The documented time in which a primary that can reach the backup target learns of a fence. */
-const FENCE_DELAY_MS = 40_000;
 /** How long the status may lag behind the members. */
 const STATUS_DELAY_MS = 30_000;
-/** A primary checks for a standby this often. */
-const DISCOVERY_MS = 30_000;
 /** From the probe before an edit of the spec until the operator has passed it on to a running member. */
 const PROPAGATION_MS = 6_000;
 
@@ -25,14 +21,6 @@ const PROPAGATION_MS = 6_000;
 interface SiteRecord {
   /** When the other site was promoted, unless this one has been promoted since. */
   replacedAt?: number | undefined;
-  /** Since when at least one member has been willing to accept commands without interruption. */
-  openSince?: number | undefined;
-  /** Since when the backup pod has been able to reach both the backup target and the API server. */
-  connectedSince?: number | undefined;
-  /** Whether the site was connected for long enough to have noticed its standby. */
-  knowsStandby?: boolean;
-  /** Whether the members opened while the site was disconnected and did not know of its standby. */
-  openedBlind?: boolean;
   readySince?: number | undefined;
   acceptedAt?: number;
   notedAt?: number;
@@ -66,7 +54,6 @@ export class ClientRecord {
   private readonly newRestores = new Set<Site>();
   /** The logs, and the UIDs of the OrderBooks, with which the user has chosen to start a new history. */
   private readonly newHistories = new Set<Log | string | undefined>();
-  private standbySince: number | undefined;
 
   constructor(world: World) {
     this.world = world;
@@ -145,9 +132,7 @@ export class ClientRecord {
     const { lineages } = this;
     const lineage = lineages.ofHistory(history);
     const isPlanned = isPromotion && this.world.other(site).condition('Ready')?.reason === 'Demoted';
-    const [fence = ''] = isPromotion ? store.names(`/${history}/fenced`) : [];
-    const fencedMs = store.writes.get(fence)?.atMs;
-    if (!isPlanned) lineage?.wallet.forgive(exchange, (payout) => !lineages.isArchived(payout, [store], fencedMs));
+    if (!isPlanned) lineage?.wallet.forgive(exchange, (payout) => !lineages.isArchived(payout, [store]));
     this.of(site).wasPromoted = isPromotion;
     if (isPromotion) this.promoted(site, lineage);
   }
@@ -156,12 +141,10 @@ export class ClientRecord {
     this.note(`${site.name} is promoted`);
     site.usedBytes = 0;
     this.of(site).replacedAt = undefined;
-    this.of(site).knowsStandby = false;
     this.of(site).writtenFolders?.clear();
     const other = this.world.other(site);
     if ((this.lineages.ofSite(other) ?? lineage) === lineage) this.of(other).replacedAt ??= this.now;
     this.newRestores.delete(site);
-    this.standbySince = undefined;
   }
 
   /** Records a command that the site has acknowledged as the last one of `log`. */
@@ -220,7 +203,6 @@ export class ClientRecord {
 
   private startedUnrelated(site: Site): Lineage {
     this.of(site).replacedAt = undefined;
-    this.of(site).knowsStandby = false;
     return new Lineage();
   }
 
@@ -252,55 +234,23 @@ export class ClientRecord {
   private sample(site: Site): SiteRecord {
     const { now } = this;
     const state = this.of(site);
-    const isConnected = site.kubelet.backup !== undefined && !site.isDown('target') && !site.isDown('api');
     const isOpen = site.kubelet.members.some((member) => member.isOpen);
     const isCalm = OUTAGES.every((outage) => !site.isDown(outage));
-    if (this.world.other(site).book?.status?.recovery?.uid !== undefined && state.replacedAt === undefined && isOpen)
-      this.standbySince ??= now;
-    const connectedMs = now - (state.connectedSince ?? now);
-    if (isOpen && Math.min(connectedMs, now - (this.standbySince ?? now)) > DISCOVERY_MS) state.knowsStandby = true;
-    if (isOpen && state.openSince === undefined) {
-      const wasCutOff =
-        site.kubelet.backup === undefined || Math.min(site.upForMs('target'), site.upForMs('api')) < DISCOVERY_MS;
-      const isPowerCycle =
-        site.upForMs('target') === site.upForMs('power') && site.upForMs('api') === site.upForMs('power');
-      state.openedBlind = state.knowsStandby !== true && wasCutOff && !isPowerCycle;
-    }
     state.lastStore = site.kubelet.backup?.store.description;
     if (site.book !== undefined && site.book.spec.backup === undefined) state.lackedTargetAt = now;
-    state.connectedSince = isConnected ? (state.connectedSince ?? now) : undefined;
-    state.openSince = isOpen ? (state.openSince ?? now) : undefined;
     state.readySince = isCalm && site.condition('Ready')?.status === 'True' ? (state.readySince ?? now) : undefined;
     const isBrokerKnownDown = site.isDown('broker') && !site.isDown('api') && isOpen;
     state.brokerDownSince = isBrokerKnownDown ? (state.brokerDownSince ?? now) : undefined;
     return state;
   }
 
-  private checkOneWriter(
-    site: Site,
-    { replacedAt, openSince = this.now, connectedSince, openedBlind }: SiteRecord,
-  ): void {
-    if (replacedAt === undefined) {
-      const other = this.world.other(site);
-      const isRival = !this.isReplaced(other) && this.lineages.ofSite(other) === this.lineages.ofSite(site);
-      if (isRival && this.of(other).acceptedAt === this.now)
-        this.fail('two writers: both sites accept orders, and neither was promoted');
-      return;
-    }
-    if (
-      site.kubelet.members.some(({ volume }) => volume.texts.has('fence-timeout')) ||
-      site.book?.spec.backup?.fenceTimeoutSeconds !== undefined
-    )
-      this.fail(`two writers: ${site.name} accepts orders after a promotion, despite its fence timeout`);
-    // A rejected removal of `spec.backup` leaves the backup pod running, and the checks below apply to it.
-    const hasBackupPod = site.model.peek(StatefulSet, { ...site.key, name: backupName(BOOK) })?.spec?.replicas === 1;
-    const lacksTarget = site.book !== undefined && site.book.spec.backup === undefined && !hasBackupPod;
-    if (lacksTarget && this.now - replacedAt > FENCE_DELAY_MS)
-      this.fail(`two writers: ${site.name} has no backup target in which it could see its fence`);
-    const connectedMs = this.now - Math.max(connectedSince ?? this.now, replacedAt);
-    if (connectedMs > FENCE_DELAY_MS) this.fail(`two writers: ${site.name} ignores a fence that it can read`);
-    if (openSince > replacedAt + FENCE_DELAY_MS && openedBlind !== true)
-      this.fail(`two writers: ${site.name} started to accept orders after the other site was promoted`);
+  private checkOneWriter(site: Site, { replacedAt }: SiteRecord): void {
+    const other = this.world.other(site);
+    const isRival = !this.isReplaced(other) && this.lineages.ofSite(other) === this.lineages.ofSite(site);
+    if (replacedAt !== undefined)
+      this.fail(`two writers: ${site.name} accepts orders after ${other.name} was promoted`);
+    else if (isRival && this.of(other).acceptedAt === this.now)
+      this.fail('two writers: both sites accept orders, and neither was promoted');
   }
 
   private checkReady(site: Site, { readySince = this.now, acceptedAt = 0 }: SiteRecord): void {

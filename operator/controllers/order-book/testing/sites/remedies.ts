@@ -3,7 +3,6 @@ import { type BackupPlace, isSameLocation, objectStoreUrl } from '@sluice/api';
 import { bookRequestKeys, bookRequests, standbyKeys, transitionKeys } from '@sluice/contract';
 import { PersistentVolumeClaim, Pod, type Resource } from '@sluice/runtime';
 import { backup } from '../plans.ts';
-import { deleteFence, deleteSeenFences } from './expiry.ts';
 import type { Site } from './site.ts';
 import type { User } from './user.ts';
 import type { World } from './world.ts';
@@ -40,7 +39,7 @@ const remedies: readonly Remedy[] = [
     act: (user, site) => user.correct(site),
   },
   {
-    offer: /remove the annotation that requests the promotion/,
+    offer: /remove the annotation that requests the promotion|The promotion was refused/,
     act: (user, site) =>
       user.annotate(site, { [standbyKeys.promote]: null, [bookRequests.keyOf('earlierHistory')]: null }),
   },
@@ -84,12 +83,7 @@ const remedies: readonly Remedy[] = [
     act: (user, site) => user.correct(site),
   },
   { offer: /If the primary is stopped for good/, suits: hasNoData, act: promoteUnconfirmed },
-  { offer: /delete (\S+)\/fenced from the backup target/, suits: hasNoData, act: deleteNamedFence },
-  {
-    offer: /delete the object "fenced"/,
-    suits: hasNoData,
-    act: undoPromotion,
-  },
+  { offer: /set the annotation \S+remove-fence=/, suits: hasNoData, act: undoPromotion },
   { offer: /To undo the promotion.* --to-sequence (\d+)/, suits: hasNoData, act: restoreUndone },
   { offer: /recreate it as a standby|To continue as a standby/, suits: needsRecreation, act: recreateAsStandby },
   // A standby needs a primary with backups.
@@ -175,7 +169,7 @@ function followedTarget({ book }: Site): BackupPlace['target'] | undefined {
 }
 
 function offersUndo(site: Site): boolean {
-  return site.condition('Ready')?.message.match(/delete the object "fenced"|To undo the promotion/) != null;
+  return site.condition('Ready')?.message.match(/remove-fence=|To undo the promotion/) != null;
 }
 
 function hasBackups(site: Site): boolean {
@@ -210,8 +204,9 @@ async function takeOver(user: User, site: Site): Promise<void> {
 async function undoPromotion(user: User, site: Site): Promise<void> {
   const { world } = user;
   if (!(await user.remove(world.other(site), { withVolumes: true }))) return;
-  deleteSeenFences(world, site);
-  deleteFence(world, /its backups, (.*)/.exec(site.condition('Ready')?.message ?? '')?.[1] ?? '');
+  const messages = ['Transitioning', 'Ready'].map((type) => site.condition(type)?.message);
+  const [, key, id = ''] = /(\S+remove-fence)=(\w+)/.exec(messages.join(' ')) ?? [];
+  if (key !== undefined) await user.annotate(site, { [key]: id });
   world.record.undidPromotion(site);
 }
 
@@ -230,13 +225,7 @@ async function resumeWithoutStandby(user: User, site: Site): Promise<void> {
 /** The user makes sure that the primary is stopped for good, so the consent excuses no second writer. */
 async function promoteUnconfirmed(user: User, site: Site): Promise<void> {
   if (!(await user.remove(user.world.other(site), { withVolumes: true }))) return;
-  await user.request(site, bookRequests.keyOf('promoteUnconfirmed'));
-  await user.request(site, standbyKeys.promote);
-}
-
-async function deleteNamedFence(user: User, site: Site, [, folder]: RegExpExecArray): Promise<void> {
-  if (await user.remove(user.world.other(site), { withVolumes: true }))
-    deleteFence(user.world, `${folder} in ${objectStoreUrl(followedTarget(site))}`);
+  await user.forcePromotion(site);
 }
 
 async function deleteNamedObjects(_: User, site: Site, [, objects = '']: RegExpExecArray): Promise<void> {

@@ -18,6 +18,9 @@ export async function startSites(setup: Partial<Setup> = {}) {
   const reaches = (site: Site, reason: string, type = 'Ready') => until(() => site.condition(type)?.reason === reason);
   const serves = (site: Site) => until(() => record.isServing(site) && site.book?.status?.phase === 'Serving');
   const wait = (seconds: number) => world.until(() => false, seconds);
+  const promote = (site: Site) => user.forcePromotion(site);
+  /** Waits until the Ready condition offers to continue an earlier history, which must no longer be live. */
+  const offersRestore = (site: Site) => until(() => site.condition('Ready')?.message.includes('=restore/') === true);
   async function createStandby(): Promise<void> {
     await user.createStandby(west);
     await reaches(west, 'Standby');
@@ -27,5 +30,20 @@ export async function startSites(setup: Partial<Setup> = {}) {
     await serves(world.other(from));
     await reaches(from, 'Standby');
   }
-  return { user, world, east, west, record, until, act, reaches, serves, wait, createStandby, switchOver };
+  return {
+    user,
+    world,
+    east,
+    west,
+    record,
+    until,
+    act,
+    promote,
+    reaches,
+    offersRestore,
+    serves,
+    wait,
+    createStandby,
+    switchOver,
+  };
 }

@@ -30,6 +30,8 @@ const ofPrimary: readonly ActionName[] = [
   'demote, and withdraw it',
   'change the backup prefix',
   'remove spec.backup',
+  'cut off the backup target, and promote',
+  'restore the volumes from snapshots',
   'restore to a new book of the same name',
   'rebuild the cluster',
   'rebuild the cluster, and choose a history',
@@ -37,11 +39,11 @@ const ofPrimary: readonly ActionName[] = [
 ];
 const ofStandby: readonly ActionName[] = [
   'promote',
-  'promote',
-  'promote',
+  'force the promotion',
+  'force the promotion',
   'delete and reapply',
   'promote',
-  'expire a fence that the site has seen',
+  'delete the ownership record',
   'expire old objects',
 ];
 const names = Object.keys(actions) as ActionName[];
@@ -57,7 +59,6 @@ export function scriptOf(seed: number): Script {
     operatorDelayMs: random() < 0.1 ? 0 : 2_000,
     sharesNamespace: random() < 0.75,
     hasBalances: random() < 0.6,
-    ...(random() < 0.25 && { fenceTimeoutSeconds: 60 }),
   };
   const step = (action: ActionName, at: Step['at']): Step => ({
     action,
@@ -72,7 +73,10 @@ export function scriptOf(seed: number): Script {
     return step(pick(random, names), random() < 0.65 ? 'primary' : 'standby');
   };
   const first = step(random() < 0.08 ? 'create the standby on a replica bucket' : 'create the standby', 'standby');
-  return { setup, steps: [first, ...Array.from({ length: 2 + Math.floor(random() * (MAX_STEPS - 1)) }, drawStep)] };
+  const steps = [first, ...Array.from({ length: 2 + Math.floor(random() * (MAX_STEPS - 1)) }, drawStep)];
+  // Only the backups can show that volumes from snapshots are outdated.
+  const needsBackups = steps.some(({ action }) => action === 'restore the volumes from snapshots');
+  return { setup, steps: steps.filter(({ action }) => !needsBackups || !/expire|prefix|remove spec/.test(action)) };
 }
 
 /** Removes steps and simplifies the setup for as long as the script still fails. */

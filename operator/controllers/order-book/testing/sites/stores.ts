@@ -1,4 +1,5 @@
 import type { Clock } from '@sluice/runtime/clock';
+import { decodeRecord } from '../../../../../workloads/order-book/backup/ownership/record.ts';
 import { MemoryTarget } from '../../../../../workloads/order-book/backup/testing/memory-target.ts';
 
 export const BUCKET = 'books';
@@ -48,6 +49,16 @@ export class Store extends MemoryTarget {
   /** The names of the objects that make up ownership records. */
   get records(): string[] {
     return this.names('/ownership-');
+  }
+
+  /** The directories of the histories that the current ownership records show as closed. */
+  get fenced(): string[] {
+    const newest = new Map(this.records.map((name) => [name.replace(/\d+$/, ''), name]));
+    const records = [...newest.values()].map((name) =>
+      decodeRecord(Buffer.from(this.objects.get(name) ?? []).toString()),
+    );
+    const entries = records.flatMap((record) => (typeof record === 'string' ? [] : record.histories));
+    return entries.filter(({ fence }) => fence !== undefined).map(({ folder }) => folder);
   }
 
   erase(names: readonly string[]): void {

@@ -1,5 +1,5 @@
 import { OrderBook, type OrderBookSpec, RELEASE } from '@sluice/api';
-import { currentHistory, type HistoryChoice, transitionKeys } from '@sluice/contract';
+import { bookRequests, currentHistory, type HistoryChoice, standbyKeys, transitionKeys } from '@sluice/contract';
 import { keyOf, PersistentVolumeClaim } from '@sluice/runtime';
 import { ApiServerModel, createModelCluster, VirtualClock } from '@sluice/runtime/testing';
 import { definitions } from '../../../testing/scenarios/definitions.ts';
@@ -165,6 +165,12 @@ export class User {
   /** Sets a request that names the current history, as the plugin does. */
   async request(site: Site, key: string): Promise<void> {
     if (site.book !== undefined) await this.annotate(site, { [key]: currentHistory(site.book) });
+  }
+
+  /** Runs `promote --force`. */
+  async forcePromotion(site: Site): Promise<void> {
+    await this.request(site, bookRequests.keyOf('promoteUnconfirmed'));
+    await this.request(site, standbyKeys.promote);
   }
 
   /** Runs the command that the Ready condition offers for `choice`, and resolves to whether there is one. */

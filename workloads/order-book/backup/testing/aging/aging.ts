@@ -91,6 +91,7 @@ export async function runAging({ days, retentionDays, collect, progress }: Aging
     verifies: true,
     leases: book.leases,
     connect: book.connect,
+    openRenewal: () => Promise.reject(new Error('The order book has no standby.')),
     dueAfter: (timeMs) => timeMs - (timeMs % HOUR_MS) + HOUR_MS,
     metrics: createMetrics(backupMetrics, createRegistry()),
   });

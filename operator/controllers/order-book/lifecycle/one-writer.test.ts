@@ -1,0 +1,183 @@
+import { Pod } from '@sluice/runtime';
+import { describe, expect, test } from 'vitest';
+import { followRemedy } from '../testing/sites/remedies.ts';
+import { startSites } from '../testing/sites/scenario.ts';
+
+// The client's record fails a test if a site accepts an order after the other one was promoted, or repeats an ID.
+
+const options = { timeout: 60_000 };
+
+async function startWithStandby(setup: Parameters<typeof startSites>[0] = {}) {
+  const sites = await startSites(setup);
+  await sites.createStandby();
+  /** Resolves to whether the primary accepts orders without a break for `seconds`. */
+  const keepsServing = async (seconds: number) =>
+    !(await sites.world.until(() => !sites.record.isServing(sites.east), seconds));
+  return { ...sites, keepsServing };
+}
+
+describe('a promotion', options, () => {
+  test.for([1, 3])('leaves one writer if the %i members of the primary cannot reach the bucket', async (replicas) => {
+    const { east, west, record, act, serves, reaches, wait } = await startWithStandby({ replicas });
+    east.startOutage('target', 200_000);
+    await act(west, 'promote');
+    await serves(west);
+    await wait(60);
+    expect([east.book?.status?.phase, record.isServing(east)]).toEqual(['CheckingFence', false]);
+    await reaches(east, 'Fenced');
+  });
+
+  test('is refused while the primary is healthy, names demote, and does not happen in a later outage', async () => {
+    const { east, west, record, act, reaches, serves, keepsServing, wait } = await startWithStandby();
+    await act(west, 'promote');
+    await reaches(west, 'PromotionRefused');
+    expect(west.condition('Ready')?.message).toContain('kubectl sluice book demote spot');
+    expect(await keepsServing(100)).toBe(true);
+    await act(west, 'crash a container');
+    east.startOutage('power', 120_000);
+    await wait(110);
+    expect(record.isServing(west)).toBe(false);
+    await serves(east);
+    await act(east, 'demote');
+    await serves(west);
+  });
+
+  test('that is forced stops a healthy primary first', async () => {
+    const { east, west, act, serves } = await startWithStandby();
+    await act(west, 'force the promotion');
+    await serves(west);
+    expect(east.condition('Ready')?.reason).toBe('Fenced');
+  });
+
+  test('does not wait for a primary that failed five minutes ago', async () => {
+    const { east, west, record, act, until, wait } = await startWithStandby();
+    east.startOutage('power', 900_000);
+    await wait(300);
+    await act(west, 'promote');
+    await until(() => record.isServing(west), 30);
+  });
+
+  test('is not held up by a backup pod whose members have lost their data', async () => {
+    const { east, west, act, serves, reaches } = await startWithStandby();
+    await act(east, 'lose a volume');
+    await reaches(east, 'DataLost');
+    await act(west, 'promote');
+    await serves(west);
+  });
+});
+
+describe('a primary with a standby', options, () => {
+  test('trades through a five-minute outage of its API server and its operator', async () => {
+    const { east, keepsServing } = await startWithStandby({ replicas: 3 });
+    east.startOutage('api', 300_000);
+    east.startOutage('operator', 300_000);
+    expect(await keepsServing(330)).toBe(true);
+  });
+
+  test('trades through the eviction of its backup pod', async () => {
+    const { east, keepsServing } = await startWithStandby();
+    const key = { ...east.key, name: 'spot-backup-0' };
+    await east.userClient.delete(Pod, key, { preconditions: { uid: east.model.peek(Pod, key)?.metadata.uid ?? '' } });
+    expect(await keepsServing(150)).toBe(true);
+  });
+
+  test('gets a new backup pod when the node of that pod is lost', async () => {
+    const { east, until } = await startWithStandby();
+    const key = { ...east.key, name: 'spot-backup-0' };
+    const podUid = () => east.model.peek(Pod, key)?.metadata.uid;
+    const before = podUid();
+    const conditions = [
+      { type: 'Ready', status: 'False' },
+      { type: 'ContainersReady', status: 'True' },
+    ];
+    await east.client.mergePatch(Pod, key, { status: { conditions } }, { subresource: 'status' });
+    await until(() => ![before, undefined].includes(podUid()), 10);
+  });
+
+  test('trades through the loss of its ownership record, and keeps the standby', async () => {
+    const { east, west, act, keepsServing } = await startWithStandby();
+    await act(east, 'delete the ownership record');
+    expect(await keepsServing(150)).toBe(true);
+    expect(west.condition('Ready')?.reason).toBe('Standby');
+  });
+
+  test('stops without its bucket, and resumes with the timeout of 0 that its message offers', async () => {
+    const { user, east, until, serves, keepsServing } = await startWithStandby();
+    east.startOutage('target', 900_000);
+    await until(() => east.condition('Ready')?.message.includes('fenceTimeoutSeconds to 0') === true);
+    await user.edit(east, (spec) => ({ ...spec, backup: { ...user.backup, fenceTimeoutSeconds: 0 } }));
+    await serves(east);
+    expect(await keepsServing(150)).toBe(true);
+  });
+
+  test('has no timeout an hour after the standby is deleted', async () => {
+    const { user, east, west, wait, keepsServing } = await startWithStandby();
+    await user.remove(west, { withVolumes: true });
+    await wait(3_660);
+    east.startOutage('target', 900_000);
+    expect(await keepsServing(150)).toBe(true);
+  });
+});
+
+test.for([{}, { fenceTimeoutSeconds: 60 }])(
+  'a book without a standby never stops for its bucket: %o',
+  options,
+  async (setup) => {
+    const { world, east, record } = await startSites(setup);
+    east.startOutage('target', 900_000);
+    expect(await world.until(() => !record.isServing(east), 200)).toBe(false);
+  },
+);
+
+describe('the manifest of production is applied in a second cluster', options, () => {
+  async function applyAgain() {
+    const sites = await startSites({ sharesNamespace: true });
+    await sites.user.createPrimary(sites.west);
+    await sites.reaches(sites.west, 'EarlierHistory');
+    return sites;
+  }
+
+  test('the live history is not offered, and the first command creates a standby', async () => {
+    const { user, west, reaches } = await applyAgain();
+    const message = west.condition('Ready')?.message;
+    expect(message).not.toContain('=restore/');
+    const [, key = '', value = ''] = /(\S+earlier-history)=(\S+)/.exec(message ?? '') ?? [];
+    await user.annotate(west, { [key]: value });
+    await reaches(west, 'Standby');
+  });
+
+  test('a request to continue it anyway is refused', async () => {
+    const { user, east, west, record, reaches, wait } = await applyAgain();
+    await user.annotate(west, { 'sluice.dev/earlier-history': `restore/${east.book?.metadata.uid}` });
+    await reaches(west, 'PromotionRefused');
+    await wait(100);
+    expect(record.isServing(east)).toBe(true);
+  });
+});
+
+describe('stale data', options, () => {
+  test.for([1, 3])('%i volumes from snapshots stop, and are offered the backups that go further', async (replicas) => {
+    const { user, east, record, act, until, serves } = await startSites({ replicas });
+    await act(east, 'restore the volumes from snapshots');
+    await until(() => east.condition('Ready')?.message.includes('=restore/') === true);
+    expect(east.condition('Ready')?.message).toContain('its volumes end before their backups do');
+    expect(record.isServing(east)).toBe(false);
+    expect(await followRemedy(user, east)).toBe(true);
+    await serves(east);
+  });
+
+  test('a rebuilt book that gets spec.backup after its first order stops beside its earlier history', async () => {
+    const { user, east, record, act, reaches, serves, wait } = await startSites();
+    east.rebuild();
+    await user.reapply(east, ({ backup: _, ...spec }) => spec);
+    await serves(east);
+    await act(east, 'set spec.backup back');
+    await reaches(east, 'EarlierHistory');
+    await wait(90);
+    expect(record.isServing(east)).toBe(false);
+    // Its orders are in no backup, so no choice may delete its volumes.
+    expect(await user.chooseHistory(east, 'restore')).toBe(false);
+    expect(await user.chooseHistory(east, 'new')).toBe(true);
+    await serves(east);
+  });
+});
