@@ -53,7 +53,12 @@ function reaches(namespace: string, what: string, is: (seen: SequenceCounter) =>
 }
 
 async function take(key: string, body: object = {}): Promise<object> {
-  const headers = { 'idempotency-key': key, 'content-type': 'application/json', connection: 'close' };
+  const headers = {
+    'idempotency-key': key,
+    prefer: 'handling=lenient',
+    'content-type': 'application/json',
+    connection: 'close',
+  };
   return (await fetch(`${baseUrl}/v1/next`, { method: 'POST', headers, body: JSON.stringify(body) })).json() as object;
 }
 

@@ -3,14 +3,14 @@ import { type HttpLoad, runHttpLoad } from '../load/http.ts';
 export interface CounterLoad extends HttpLoad {
   /** Bearer token, or an empty string for none. */
   readonly token: string;
-  /** How many series of the family `invoices` the requests are spread over. By default, they use the first counter. */
+  /** How many series of the family `invoices` the requests are spread over. By default, they use the default counter. */
   readonly series?: number | undefined;
 }
 
 /** Every request has a unique idempotency key, which `Gapless` ordering requires. The other servers ignore it. */
 const load = JSON.parse(process.argv[2] ?? '') as CounterLoad;
 const authorization = load.token === '' ? '' : `authorization: Bearer ${load.token}\r\n`;
-const head = `POST /v1/next HTTP/1.1\r\nhost: 127.0.0.1:${load.port}\r\n${authorization}idempotency-key: `;
+const head = `POST /v1/next HTTP/1.1\r\nhost: 127.0.0.1:${load.port}\r\n${authorization}prefer: handling=lenient\r\nidempotency-key: `;
 const run = process.pid.toString(36);
 const MONTHS = 24;
 /** A prime stride visits every series, with a different tenant in each request. */

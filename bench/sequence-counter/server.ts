@@ -99,7 +99,11 @@ async function main([kind = '', address = '']: readonly string[]): Promise<void>
     const url = await service.listen(0, '127.0.0.1');
     // Request one number before the benchmark starts. The first gapless number takes two seconds, while the ledger is
     // checked against the replicas' recorded high-water marks.
-    if (!hasTokens) await fetch(`${url}/v1/next`, { method: 'POST', headers: { 'idempotency-key': 'first' } });
+    if (!hasTokens)
+      await fetch(`${url}/v1/next`, {
+        method: 'POST',
+        headers: { 'idempotency-key': 'first', prefer: 'handling=lenient' },
+      });
     console.log(`${new URL(url).port} ${hasTokens ? token : ''}`);
     return;
   }

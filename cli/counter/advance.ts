@@ -88,7 +88,7 @@ export async function advance(
   { reason, timeout }: AdvanceFlags,
 ): Promise<void> {
   if (reason.trim() === '') throw new UsageError('--reason must not be empty');
-  const { metadata } = await retryOnConflict(async () => {
+  const { metadata, spec } = await retryOnConflict(async () => {
     const live = await readLiveCounter(session, reference);
     const annotations = { [ADVANCE_KEY]: planAdvance(live, pairs), [ADVANCE_REASON_KEY]: reason };
     const { resourceVersion } = live.counter.metadata;
@@ -104,4 +104,6 @@ export async function advance(
   });
   const marks = metadata.annotations?.[ADVANCE_KEY]?.split(',').filter((pair) => !pair.startsWith(REVISION_MARK)) ?? [];
   session.print(`SequenceCounter ${metadata.name} continues${marks.length > 0 ? ` above ${marks}` : ''}.`);
+  for (const { name } of spec.counters.filter(({ series }) => series !== undefined))
+    session.print(`Each series of ${name} waits until it is set or confirmed with PUT /v1/series.`);
 }

@@ -15,7 +15,7 @@ spec:
   # Data store of the ledger, the durable record of reserved numbers. Changing it migrates the ledger without downtime. Only ledgerName can be changed while ordering is Gapless.
   store:
     type: Lease
-  # Named counters, 1 to 32. Defaults to one counter named "default". A counter that is removed keeps its high-water mark, and continues there if it is added again. A cycling counter cannot be removed.
+  # Named counters, 1 to 32. Defaults to one counter named "default". Requests without a name use the default counter: "default" if the list had it when the ledger was created, and otherwise its first entry at that time. A counter that is removed keeps its high-water mark, and continues there if it is added again. A cycling counter cannot be removed.
   counters:
     - name: default
       start: 1

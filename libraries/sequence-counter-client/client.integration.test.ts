@@ -5,7 +5,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { programPath } from '../../test-harness/programs.ts';
 import { SequenceCounterClient } from './client.ts';
 
@@ -42,19 +42,12 @@ test('concurrent calls share requests, and each gets a unique number', async () 
   });
 });
 
-test('a key that the counter ignores is reported, unless the client generated it', async () => {
-  const onKeyIgnored = vi.fn();
-  const client = new SequenceCounterClient({ addresses, onKeyIgnored });
-  await Promise.all([client.next(), client.take(2), client.numbersFor('order-4711'), client.numbersFor('order-4711')]);
-  expect(onKeyIgnored.mock.calls).toEqual([['order-4711'], ['order-4711']]);
-  onKeyIgnored.mockImplementation(() => expect.unreachable('not Gapless'));
-  await expect(client.numbersFor('order-4711')).rejects.toThrow('not Gapless');
-
-  const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
-  const unconfigured = new SequenceCounterClient({ addresses });
-  expect(await unconfigured.numbersFor('order-4711')).not.toEqual(await unconfigured.numbersFor('order-4711'));
-  expect(warn).toHaveBeenCalledExactlyOnceWith(expect.stringContaining('its ordering is not Gapless'));
-  warn.mockRestore();
+test('numbersFor fails on a counter that is not Gapless, also with a random key', async () => {
+  const client = new SequenceCounterClient({ addresses });
+  const before = await client.next();
+  for (const key of ['order-4711', crypto.randomUUID()])
+    await expect(client.numbersFor(key)).rejects.toMatchObject({ code: 'SLUICE_KEY_UNSUPPORTED', status: 400 });
+  expect(await client.next()).toBe(before + 1n);
 });
 
 test('a request whose response was lost is retried at the next address with the same idempotency key', async () => {
@@ -66,9 +59,9 @@ test('a request whose response was lost is retried at the next address with the 
   unresponsive.listen(0, '127.0.0.1');
   await once(unresponsive, 'listening');
   const lost = `http://127.0.0.1:${(unresponsive.address() as AddressInfo).port}`;
-  const client = new SequenceCounterClient({ addresses: [lost, addresses], onKeyIgnored: () => {} });
-  expect(await client.numbersFor('order-4711', 2)).toHaveLength(2);
-  expect(keys).toEqual(['order-4711']);
+  const client = new SequenceCounterClient({ addresses: [lost, addresses] });
+  expect(await client.take(2)).toHaveLength(2);
+  expect(keys).toEqual([expect.any(String)]);
   const impatient = new SequenceCounterClient({ addresses: lost, retryTimeoutMs: 100 });
   await expect(impatient.next()).rejects.toMatchObject({ code: 'SLUICE_UNREACHABLE', status: 0 });
   expect(new Set(keys.slice(1)).size).toBe(1);

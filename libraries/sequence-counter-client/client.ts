@@ -3,13 +3,8 @@ import { Caller, type CallerOptions, type Reply, ServiceError } from '@sluice/ht
 export { ServiceError as SequenceCounterError } from '@sluice/http-client';
 
 export interface SequenceCounterClientOptions extends CallerOptions {
-  /** The name of the counter. Default: the service's first counter. */
+  /** The name of the counter. Default: the service's default counter. */
   readonly counter?: string;
-  /**
-   * Called if the counter ignored the key of a `numbersFor` call, because its ordering is not Gapless. If it throws, the
-   * call rejects with that error. By default, the client logs one warning.
-   */
-  readonly onKeyIgnored?: (key: string) => void;
 }
 
 /** The resolve function of a pending call, which is its only state. Passing it a rejected promise rejects the call. */
@@ -33,7 +28,6 @@ type NextResponse =
 export class SequenceCounterClient {
   private readonly caller: Caller;
   private readonly counter: string | undefined;
-  private readonly onKeyIgnored: (key: string) => void;
   private waiting: Waiter[] = [];
   private inFlight = 0;
   private isScheduled = false;
@@ -41,7 +35,6 @@ export class SequenceCounterClient {
   constructor(options: SequenceCounterClientOptions) {
     this.caller = new Caller(options);
     this.counter = options.counter;
-    this.onKeyIgnored = options.onKeyIgnored ?? warnOnce();
   }
 
   /**
@@ -73,28 +66,28 @@ export class SequenceCounterClient {
 
   /** Requests `count` numbers, from 1 to 1,000, in ascending order. It gets either all of them or none. */
   take(count: number): Promise<readonly bigint[]> {
-    return this.request(crypto.randomUUID(), count).then(({ numbers }) => numbers);
+    // The key keeps a retry from leaving a gap in a Gapless counter. Any other counter may ignore it.
+    return this.request(crypto.randomUUID(), 'lenient', count);
   }
 
   /**
    * Requests numbers with an idempotency key, such as `order-4711`. A counter with `ordering: Gapless` always returns
    * the same numbers for the same key, even to another process. The key must have 1 to 200 printable characters without
-   * spaces. Any other counter returns new numbers each time, which the client reports through `onKeyIgnored`. If the
-   * counter is a family, `series` names the series, such as `acme/2027-01`.
+   * spaces. Any other counter rejects the call with SLUICE_KEY_UNSUPPORTED. If the counter is a family,
+   * `series` names the series, such as `acme/2027-01`.
    */
-  async numbersFor(key: string, count = 1, series?: string): Promise<readonly bigint[]> {
-    const { numbers, isKeyIgnored } = await this.request(key, count, series);
-    if (isKeyIgnored) this.onKeyIgnored(key);
-    return numbers;
+  numbersFor(key: string, count = 1, series?: string): Promise<readonly bigint[]> {
+    return this.request(key, 'strict', count, series);
   }
 
   private async request(
     key: string,
+    handling: 'strict' | 'lenient',
     count: number,
     series?: string,
-  ): Promise<{ numbers: bigint[]; isKeyIgnored: boolean }> {
+  ): Promise<bigint[]> {
     const body = { count, counter: this.counter, series };
-    const headers = { 'idempotency-key': key, prefer: 'return=minimal' };
+    const headers = { 'idempotency-key': key, prefer: `return=minimal, handling=${handling}` };
     let isKeyIgnored = false;
     const onSuccess = (reply: Reply): void => {
       isKeyIgnored = reply.headers.get('sluice-ignored')?.includes('idempotency-key') === true;
@@ -106,7 +99,10 @@ export class SequenceCounterClient {
       body,
       onSuccess,
     });
-    return { numbers: numbersOf(response), isKeyIgnored };
+    if (!isKeyIgnored || handling === 'lenient') return numbersOf(response);
+    const message =
+      'The counter did not record the key, because its ordering is not Gapless yet. Set ordering: Gapless and wait for the rollout, or call take().';
+    throw new ServiceError('SLUICE_KEY_UNSUPPORTED', 0, message);
   }
 
   private send(): void {
@@ -130,17 +126,6 @@ export class SequenceCounterClient {
       for (const resolve of batch) resolve(rejected);
     }
   }
-}
-
-function warnOnce(): () => void {
-  let hasWarned = false;
-  return () => {
-    if (hasWarned) return;
-    hasWarned = true;
-    console.warn(
-      'SequenceCounterClient: the counter ignored the key of numbersFor() because its ordering is not Gapless, so the same key gets new numbers. Set ordering: Gapless, or call take().',
-    );
-  };
 }
 
 function numbersOf(response: NextResponse): bigint[] {

@@ -91,10 +91,15 @@ export const conditionReasons: readonly ConditionReasons[] = [
       [
         'DefinitionChanged',
         'False',
-        'SequenceCounter: a cycle or the `parts` of a family differ from those of the retained ledger.',
+        'SequenceCounter: a cycle or the `parts` of a family differ from those that the ledger records, or the series of a family stayed in an earlier database.',
         'warning',
       ],
-      ['InvalidFormat', 'False', 'SequenceCounter: the `format` of a family names a part that it lacks.', 'warning'],
+      [
+        'InvalidFormat',
+        'False',
+        'SequenceCounter: the `format` of a family names a part that it lacks, or omits one that has no claim.',
+        'warning',
+      ],
       ['InvalidLimit', 'False', 'OrderBook: a risk limit is invalid for its symbol.', 'warning'],
       ['SymbolChanged', 'False', 'OrderBook: a tick or lot size differs from the one in effect.', 'warning'],
       [

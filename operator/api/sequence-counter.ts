@@ -34,8 +34,8 @@ import {
   authRequired,
   commonStatus,
   expose,
-  exposureConsent,
   exposed,
+  exposureConsent,
   label,
   networkPolicy,
   objectName,
@@ -47,7 +47,7 @@ import { upgradeFields, upgradeRules, upgradeStatus, upToDateCondition } from '.
 
 const format = object('Display format of the numbers. If set, responses also contain each number as formatted text.', {
   prefix: text(
-    'Text to put before the digits, for example "INV-". In a family, the name of a part in braces, such as {month}, is replaced by its value.',
+    'Text to put before the digits, for example "INV-". In a family, the name of a part in braces, such as {month}, is replaced by its value. Every part without a claim must appear in prefix or suffix.',
     { min: 0, max: 32, default: '' },
   ),
   suffix: optional(
@@ -95,7 +95,7 @@ const counter = object(
   {
     name: label('Name that clients use to select the counter. Must be unique in the list.'),
     start: integer(
-      'First number that the counter issues, 0 to 2^53 − 1. It cannot be lowered. If it is raised above the next number, for example after an import, the counter continues there once its pods have been replaced.',
+      'First number that the counter issues, 0 to 2^53 − 1. It cannot be lowered. If it is raised above the next number, for example after an import, the counter continues there once its pods have been replaced. In a family, it applies to new series.',
       {
         min: 0,
         max: MAX,
@@ -216,7 +216,7 @@ const store = object(
     ),
     ledgerName: optional(
       textLike(
-        'Name of the ledger in an external store. A new SequenceCounter continues the ledger that has its name, even if the namespace or cluster was lost. Defaults to <namespace>/<name>. Set it to tell apart counters of different clusters that share a store, or to start over.',
+        'Name of the ledger in an external store. A new SequenceCounter continues the ledger that has its name, even if the namespace or cluster was lost. Defaults to <namespace>/<name>. It waits while a counter in another cluster is using that ledger. Set it to give such counters separate ledgers, or to start over.',
         {
           max: 200,
           expression: '^[A-Za-z0-9][-A-Za-z0-9._/]*$',
@@ -304,7 +304,7 @@ const spec = object(
     counters: listBy(
       'name',
       counter,
-      'Named counters, 1 to 32. Defaults to one counter named "default". A counter that is removed keeps its high-water mark, and continues there if it is added again. A cycling counter cannot be removed.',
+      'Named counters, 1 to 32. Defaults to one counter named "default". Requests without a name use the default counter: "default" if the list had it when the ledger was created, and otherwise its first entry at that time. A counter that is removed keeps its high-water mark, and continues there if it is added again. A cycling counter cannot be removed.',
       {
         min: 1,
         max: 32,
@@ -435,12 +435,12 @@ const status = object('Most recently observed state of the SequenceCounter.', {
   ),
   highWater: optional(
     decimal64(
-      'High-water mark of the first counter, as a 64-bit decimal string: the highest reserved number. No higher number has been issued. For a cycling counter, it keeps increasing across cycles.',
+      'High-water mark of the default counter, as a 64-bit decimal string: the highest reserved number. No higher number has been issued. For a cycling counter, it keeps increasing across cycles.',
     ),
   ),
   remaining: optional(
     decimal64(
-      'Count of numbers that the first counter can still reserve before it is exhausted, as a 64-bit decimal string.',
+      'Count of numbers that the default counter can still reserve before it is exhausted, as a 64-bit decimal string.',
     ),
   ),
   counters: optional(
@@ -523,7 +523,7 @@ export const sequenceCounterKind: KindDefinition<SequenceCounter> = {
       name: 'High-Water',
       type: 'string',
       jsonPath: '.status.highWater',
-      description: 'Highest reserved number of the first counter.',
+      description: 'Highest reserved number of the default counter.',
     },
     ageColumn,
     {

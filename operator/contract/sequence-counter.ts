@@ -48,6 +48,30 @@ export function placeholderProblem({
   return unknown && `format contains ${unknown}, but series.parts defines only ${known.join(', ')}`;
 }
 
+/** Returns a message if the format of a family omits a part that no claim confines, so that a client can get a text twice. */
+export function omittedPartProblem({
+  format,
+  series,
+}: Pick<CounterSettings['counters'][number], 'format' | 'series'>): string | undefined {
+  if (format === undefined || series === undefined) return undefined;
+  const omitted = series.parts
+    .filter(({ claim }) => claim === undefined)
+    .map(({ name }) => `{${name}}`)
+    .filter((placeholder) => !format.prefix.includes(placeholder) && !format.suffix?.includes(placeholder));
+  if (omitted.length === 0) return undefined;
+  return `format omits ${omitted.join(' and ')}, so different series would issue the same texts; put every part in the prefix or suffix, unless it has a claim`;
+}
+
+/**
+ * Chooses the counter that serves requests without a name, for a ledger that records none. `marked` are the counters of
+ * a ledger that is already in use, and has served those requests from the first of them.
+ */
+export function chooseDefaultCounter(names: readonly string[], marked?: readonly string[]): string {
+  const candidates =
+    marked === undefined ? names.filter((name) => name === 'default') : names.filter((name) => marked.includes(name));
+  return candidates[0] ?? marked?.find((name) => name !== REVISION_MARK) ?? names[0] ?? '';
+}
+
 /** The JSON configuration file of a replica. */
 export interface CounterSettings {
   /** Name of the SequenceCounter. */
@@ -70,6 +94,8 @@ export interface CounterSettings {
     readonly administrators?: readonly string[];
     readonly series?: SeriesSettings;
   }[];
+  /** The counter that serves requests without a name, which are rejected if it is not listed. Default: the first one. */
+  readonly defaultCounter?: string;
   readonly leaseDurationSeconds: number;
   readonly outageBudgetSeconds: number;
   readonly auth?: AuthSettings;
@@ -115,6 +141,8 @@ export const ledgerKeys = {
   moves: 'sluice.dev/ledger-moves',
   /** On a closed copy of the ledger: the store name and the ID of the copy that replaces it, separated by a space. */
   successor: 'sluice.dev/ledger-successor',
+  /** The families whose series wait for a confirmation after an advance, separated by commas. */
+  unconfirmed: 'sluice.dev/unconfirmed-families',
 } as const;
 
 /**
@@ -140,6 +168,10 @@ export const originKeys = {
   storeKey: 'ledger.sluice.dev/store-key',
   /** On the Lease: the `spec.deletionPolicy` that applies if the SequenceCounter disappears without being finalized. */
   deletionPolicy: 'ledger.sluice.dev/deletion-policy',
+  /** On the ledger Lease and the SequenceCounter: the settings whose change could repeat numbers, as JSON. */
+  fixedSettings: 'ledger.sluice.dev/fixed-settings',
+  /** On the Lease: the replicas found other fixed settings with an earlier ledger, and wait for a new configuration. */
+  adoptedSettings: 'ledger.sluice.dev/adopted-settings',
   /** On the SequenceCounter: the external store that holds the ledger. */
   store: 'ledger.sluice.dev/store',
   /**

@@ -23,8 +23,9 @@ test('a Gapless counter conforms to its OpenAPI document and works with a genera
       const [, flags = '', example = ''] =
         /openapi-python-client (generate .+)\n[\s\S]+?```python\n([\s\S]+?)```/.exec(text) ?? [];
       await python(folder, '-m', 'openapi_python_client', ...flags.split(' '));
-      // Run the Python example twice. The second run uses the same idempotency key, so it gets the same number.
-      for (let run = 0; run < 2; run++) expect(await python(folder, '-c', example)).toBe(`${load.numbers + 1}\n`);
+      // Run the Python example twice with the same idempotency key, which gets the same number.
+      const keyed = example.replace('body=None', 'body=None, idempotency_key="order-4711"');
+      for (let run = 0; run < 2; run++) expect(await python(folder, '-c', keyed)).toBe(`${load.numbers + 1}\n`);
       expect(await checkDocument(url, folder)).toMatch(/\d+ generated, \d+ passed/);
     },
   );

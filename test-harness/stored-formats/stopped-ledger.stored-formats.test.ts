@@ -1,5 +1,4 @@
 import { join } from 'node:path';
-import { createLogger } from '@sluice/runtime/telemetry';
 import { expect, onTestFinished, test } from 'vitest';
 import { openFileLedger } from '../../workloads/sequence-counter/ledger/file-ledger.ts';
 import {
@@ -28,7 +27,7 @@ test.for(fixturesOf('stopped-ledger'))(
     const snapshot = (await ledger.read(signal)) ?? expect.unreachable('The ledger does not exist.');
     expect(stopReason(snapshot.record)).toContain('was rolled back');
     expect(progressOf(snapshot.record).highs).toEqual(highs);
-    const copy = openStateDirectory(join(directory, 'state'), {}, createLogger('test', 'silent'));
+    const copy = openStateDirectory(join(directory, 'state'), {});
     expect(copy.load(snapshot.id)).toEqual(highs);
 
     await ledger.write(advance(snapshot.record, noProgress, highs, 'advance'), snapshot, signal);

@@ -17,7 +17,7 @@ import {
 } from '@sluice/kit';
 import { systemClock } from '@sluice/runtime/clock';
 import { countWith, createMetrics, createRegistry, type Logger, type Metrics } from '@sluice/runtime/telemetry';
-import type { CounterConfig } from './core/record.ts';
+import type { Counters } from './gateway/access.ts';
 import { createAdmission } from './gateway/admission.ts';
 import { addNumberRoutes } from './gateway/number-routes.ts';
 import { addCounterRoutes } from './gateway/routes.ts';
@@ -25,13 +25,12 @@ import { addSeriesRoutes } from './gateway/series-routes.ts';
 import { counterMetrics } from './metrics.ts';
 import type { NumberSource, SourceTelemetry } from './number-source.ts';
 
-export interface CounterServiceOptions {
+export interface CounterServiceOptions extends Counters {
   readonly version: string;
   readonly log: Logger;
   /** Whether to log every request. */
   readonly accessLog?: boolean | undefined;
   readonly tracing?: Tracing | undefined;
-  readonly counters: readonly CounterConfig[];
   readonly source: (telemetry: SourceTelemetry) => NumberSource;
   readonly auth?: AuthConfig | undefined;
   readonly hosts?: Access['hosts'];
@@ -107,6 +106,7 @@ export function createCounterService(options: CounterServiceOptions): CounterSer
   });
   addCounterRoutes(app, {
     counters,
+    defaultCounter: options.defaultCounter,
     next: async (request) => {
       admit(request);
       await endOfTurn();
@@ -128,8 +128,8 @@ export function createCounterService(options: CounterServiceOptions): CounterSer
     record: () => source.view().record,
   });
   if (source.book !== undefined) {
-    addNumberRoutes(app, counters, source.book);
-    addSeriesRoutes(app, counters, source.book);
+    addNumberRoutes(app, options, source.book);
+    addSeriesRoutes(app, options, source.book);
   }
   const admin = createAdminServer({ registry, health, hosts });
   addChecks(health, source, options.isKeyPublished);

@@ -71,7 +71,7 @@ export async function startEmbedded(options: EmbeddedOptions): Promise<void> {
   const log = createLogger('sequence-counter', options.logLevel ?? 'warn');
   const counters = manifest?.counters ?? parseCounters(options.counter);
   await checkPorts(host, [port, adminPort]);
-  const state = openStateDirectory(options.stateDir, process.env, log);
+  const state = openStateDirectory(options.stateDir, process.env);
   const marker =
     'folder' in store
       ? new TokenMarker(join(store.folder, 'tokens-required'))
@@ -84,7 +84,7 @@ export async function startEmbedded(options: EmbeddedOptions): Promise<void> {
   const certificate = tls && (await openServerCertificate({ ...tls, clock: systemClock, log }));
   const ledger = await openLedger(store, counters, state, log);
   marker?.record(access);
-  await recordDefinitions(ledger, counters, randomUUID).catch(rethrowCoded);
+  const defaultCounter = await recordDefinitions(ledger, counters, randomUUID).catch(rethrowCoded);
   const location =
     'folder' in store ? `${store.folder}/ledger.sqlite` : `${store.name} in ${withoutPassword(store.url)}`;
   const source = (telemetry: SourceTelemetry): NumberSource =>
@@ -98,6 +98,7 @@ export async function startEmbedded(options: EmbeddedOptions): Promise<void> {
     accessLog,
     tracing: await startTracing('sequence-counter', version, log, systemClock),
     counters,
+    defaultCounter,
     source,
     ...access,
     certificate,

@@ -21,6 +21,11 @@ export const counterErrors = defineErrors({
     status: 400,
     title: 'A Gapless counter requires an Idempotency-Key header in each request',
   },
+  keyUnsupported: {
+    code: 'SLUICE_KEY_UNSUPPORTED',
+    status: 400,
+    title: 'Only a Gapless counter returns the same numbers for the same Idempotency-Key',
+  },
   keyReused: {
     code: 'SLUICE_KEY_REUSED',
     status: 422,
@@ -41,6 +46,11 @@ export const counterErrors = defineErrors({
     code: 'SLUICE_SERIES_RETIRED',
     status: 410,
     title: 'The series is retired and issues no new numbers',
+  },
+  seriesUnconfirmed: {
+    code: 'SLUICE_SERIES_UNCONFIRMED',
+    status: 503,
+    title: 'The series may have lost numbers, and waits until an administrator sets or confirms it',
   },
   nextRejected: {
     code: 'SLUICE_NEXT_REJECTED',
@@ -92,6 +102,10 @@ export const rejections = {
       counterErrors.exhausted,
       `Counter ${counter} does not have enough numbers left before its maximum. Request fewer numbers, raise its max, or use another counter.`,
     );
+  },
+  unconfirmed: (family: string): CodedError => {
+    const message = `The series of counter ${family} may have lost numbers before the ledger was advanced. Set the next number of each that did with PUT /v1/series, and then confirm all others with the body {"counter":"${family}","confirmed":true}.`;
+    return new CodedError(counterErrors.seriesUnconfirmed, message, { retryAfterSeconds: 10 });
   },
   regressed: (reason: string): CodedError => {
     const message = `No numbers are issued until an administrator advances the ledger: ${reason}.`;

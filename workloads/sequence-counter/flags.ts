@@ -96,12 +96,7 @@ export function counterCommand(version: string, actions?: Actions): Command {
         PEER_PORT,
       ),
     )
-    .addOption(
-      new Option(
-        '--counter <name...>',
-        'names of the counters to serve; requests that name no counter use the first',
-      ).default(['default']),
-    )
+    .addOption(new Option('--counter <name...>', 'names of the counters to serve').default(['default']))
     .addOption(
       new Option(
         '--manifest <file>',

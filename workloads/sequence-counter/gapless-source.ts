@@ -1,7 +1,6 @@
 import { CodedError } from '@sluice/kit';
 import { counterErrors } from './errors.ts';
 import { GaplessNumbers, type GaplessOptions } from './gapless/gapless-numbers.ts';
-import { formatWarning } from './gapless/series.ts';
 import { type NumberSource, type SourceTelemetry, waitingLimits } from './number-source.ts';
 
 /** Creates the source for `Gapless` ordering. Every request needs an idempotency key, and every number is recorded. */
@@ -9,7 +8,6 @@ export function createGaplessSource(
   options: Omit<GaplessOptions, 'onCall' | keyof typeof waitingLimits>,
   { metrics }: SourceTelemetry,
 ): NumberSource {
-  for (const warning of options.counters.flatMap((counter) => formatWarning(counter) ?? [])) options.log.warn(warning);
   const numbers = new GaplessNumbers({
     ...options,
     ...waitingLimits,

@@ -16,6 +16,7 @@ const schema = Type.Object({
   name: Type.String({ minLength: 1 }),
   ordering: spec.ordering,
   counters: Type.Array(counter, { minItems: 1 }),
+  defaultCounter: Type.Optional(Type.String()),
   leaseDurationSeconds: spec.leaseDurationSeconds,
   outageBudgetSeconds: spec.outageBudgetSeconds,
   auth: Type.Optional(Type.Unknown()),
@@ -38,6 +39,7 @@ export interface ReplicaConfig {
   readonly name: string;
   readonly ordering: CounterSettings['ordering'];
   readonly counters: readonly CounterConfig[];
+  readonly defaultCounter?: string | undefined;
   readonly leaseMs: number;
   readonly outageBudgetSeconds: number;
   readonly auth: AuthConfig | undefined;
@@ -62,6 +64,7 @@ export function parseReplicaConfig(text: string): ReplicaConfig {
     name,
     ordering,
     counters: counters.map(counterConfigOf),
+    defaultCounter: settings.defaultCounter,
     leaseMs: settings.leaseDurationSeconds * 1000,
     outageBudgetSeconds: settings.outageBudgetSeconds,
     auth: auth === undefined ? undefined : parseAuthConfig(auth),

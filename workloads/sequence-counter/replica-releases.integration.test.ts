@@ -26,7 +26,10 @@ test.for([
       const current = { ordering, store: store.settings };
       const released = { ...current, program: join(tree.root, 'workloads/sequence-counter/main.ts') };
       const take = async (url: string, key: string): Promise<number> => {
-        const response = await fetch(`${url}/v1/next`, { method: 'POST', headers: { 'idempotency-key': key } });
+        const response = await fetch(`${url}/v1/next`, {
+          method: 'POST',
+          headers: { 'idempotency-key': key, prefer: 'handling=lenient' },
+        });
         return Number(((await response.json()) as { value?: string }).value);
       };
       await replicas.createLedger();

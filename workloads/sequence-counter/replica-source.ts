@@ -15,6 +15,7 @@ import { NamedLedger } from './ledger/named-ledger.ts';
 import { runReportLoop } from './ledger/report-loop.ts';
 import { createWitness } from './ledger/witness.ts';
 import type { NumberSource, SourceTelemetry } from './number-source.ts';
+import { createGaplessCheck } from './ordering-check.ts';
 import type { ReplicaConfig } from './replica-config.ts';
 import { createSharedSource, type SharedSource } from './shared-source.ts';
 import type { Peers } from './stream/peers.ts';
@@ -55,6 +56,7 @@ export async function assembleReplica(config: ReplicaConfig, environment: Replic
   const ledger = external?.ledger ?? lease;
   const blockOrdering = await blockOrderingOf(config, lease);
   const peers = blockOrdering && hasHolder(blockOrdering) ? await environment.startPeers() : undefined;
+  const isBecomingGapless = config.ordering === 'Gapless' ? async () => true : createGaplessCheck(clock, lease);
 
   function createBlocks(ordering: Ordering, from: Ledger, telemetry: SourceTelemetry): SharedSource {
     const allocator = new Allocator({
@@ -70,7 +72,7 @@ export async function assembleReplica(config: ReplicaConfig, environment: Replic
       ...(peers !== undefined && { endpoint: peers.endpoint }),
     });
     return createSharedSource(
-      { clock, log, allocator, ledger: from, witness, storeTimeoutMs: timeoutMs, peers },
+      { clock, log, allocator, ledger: from, witness, storeTimeoutMs: timeoutMs, peers, isBecomingGapless },
       telemetry,
     );
   }
@@ -80,7 +82,12 @@ export async function assembleReplica(config: ReplicaConfig, environment: Replic
     if (store?.type !== 'Postgres' || external === undefined) {
       throw new UsageError('Gapless ordering requires a PostgreSQL ledger store. Set spec.store.type to Postgres.');
     }
-    const register = environment.openRegister(store, external.key);
+    const { named } = external;
+    const opened = environment.openRegister(store, () => named.key);
+    const register: NumberRegister = {
+      ...opened,
+      transact: (operations, decide) => named.checkUse().then(() => opened.transact(operations, decide)),
+    };
     const absenceReason = (): string | undefined => external.ledger.absenceReason;
     const gapless = createGaplessSource(
       { clock, log, counters, register, readFloor: lease.readFloor, witness, absenceReason },
@@ -110,18 +117,27 @@ function openExternalLedger(
   defaultName: string,
   lease: LeaseLedger,
   { clock, log, openStore }: ReplicaEnvironment,
-): { readonly ledger: MovableLedger; readonly key: () => string } {
+): { readonly ledger: MovableLedger; readonly named: NamedLedger } {
   const { place, ledger: key, ledgerName: name = defaultName } = store;
-  const named = new NamedLedger({ log, lease, place, name, key, open: (ledger) => openStore({ ...store, ledger }) });
+  const named = new NamedLedger({
+    clock,
+    log,
+    lease,
+    place,
+    name,
+    key,
+    open: (ledger) => openStore({ ...store, ledger }),
+  });
   const { home, away } = named;
   const ledger = new MovableLedger({
     clock,
     home,
     away,
     place,
-    checkName: (found, signal) => named.checkName(found, signal),
+    checkName: (found, signal) => named.tend(found, signal),
+    withoutHome: (signal) => named.renewUse(signal),
   });
-  return { ledger, key: () => named.key };
+  return { ledger, named };
 }
 
 /**
@@ -138,7 +154,7 @@ async function blockOrderingOf({ ordering }: ReplicaConfig, lease: LeaseLedger):
 
 /** Returns the ordering that the counter is changing from, or undefined if it is new or has reached `Gapless`. */
 async function previousOrdering(lease: LeaseLedger, signal: AbortSignal): Promise<Ordering | undefined> {
-  const provided = await lease.readOrdering(signal);
+  const { provided } = await lease.readOrdering(signal);
   return provided === 'Gapless' ? undefined : provided;
 }
 

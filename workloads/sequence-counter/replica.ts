@@ -75,6 +75,7 @@ export async function startReplica(options: ReplicaOptions): Promise<void> {
     accessLog: options.accessLog,
     tracing: await startTracing('sequence-counter', version, log, systemClock),
     counters,
+    defaultCounter: config.defaultCounter,
     source: parts.createSource,
     ...access,
     numbersPerSecondPerSubject: config.numbersPerSecondPerSubject,

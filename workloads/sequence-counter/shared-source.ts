@@ -20,6 +20,8 @@ export interface SharedSourceOptions {
   readonly storeTimeoutMs: number;
   /** The other replicas. If it is absent, this process issues all numbers itself. */
   readonly peers?: Peers | undefined;
+  /** Resolves to whether the counter is changing to `Gapless`, so that its clients must already send keys. */
+  readonly isBecomingGapless?: () => Promise<boolean>;
 }
 
 export interface SharedSource extends NumberSource {
@@ -83,8 +85,11 @@ export function createSharedSource(options: SharedSourceOptions, { registry, met
       return link?.isConnecting === true;
     },
     start: () => driver.advance(),
-    next: ({ counter, count, series }) =>
-      series === undefined ? dispenser.next(counter, count) : Promise.reject(notGaplessYet()),
+    next: ({ counter, count, series, key, mayIgnoreKey }) => {
+      if (series !== undefined) return Promise.reject(notGaplessYet());
+      if (key === undefined || mayIgnoreKey === true) return dispenser.next(counter, count);
+      return rejectKey(options).then(() => dispenser.next(counter, count));
+    },
     view,
     retire: async (limitMs, reason) => {
       await handOver(driver, link, log);
@@ -112,6 +117,13 @@ export function createSharedSource(options: SharedSourceOptions, { registry, met
       ];
     },
   };
+}
+
+async function rejectKey({ isBecomingGapless }: SharedSourceOptions): Promise<void> {
+  if (await isBecomingGapless?.()) return;
+  const message =
+    'This counter would issue new numbers for a repeated Idempotency-Key, because its ordering is not Gapless. Set ordering: Gapless, or omit the header.';
+  throw new CodedError(counterErrors.keyUnsupported, message);
 }
 
 /** The error for a request that only a `Gapless` replica can serve, while the change to that ordering is in progress. */

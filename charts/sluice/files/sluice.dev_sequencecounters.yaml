@@ -165,8 +165,9 @@ spec:
                     ledgerName:
                       type: string
                       description: Name of the ledger in an external store. A new SequenceCounter continues the ledger that has its name, even
-                        if the namespace or cluster was lost. Defaults to <namespace>/<name>. Set it to tell apart
-                        counters of different clusters that share a store, or to start over.
+                        if the namespace or cluster was lost. Defaults to <namespace>/<name>. It waits while a counter
+                        in another cluster is using that ledger. Set it to give such counters separate ledgers, or to
+                        start over.
                       minLength: 1
                       maxLength: 200
                       x-kubernetes-validations:
@@ -253,8 +254,10 @@ spec:
                       message: etcd is required when type is Etcd and is not allowed otherwise
                 counters:
                   type: array
-                  description: Named counters, 1 to 32. Defaults to one counter named "default". A counter that is removed keeps its
-                    high-water mark, and continues there if it is added again. A cycling counter cannot be removed.
+                  description: 'Named counters, 1 to 32. Defaults to one counter named "default". Requests without a name use the default
+                    counter: "default" if the list had it when the ledger was created, and otherwise its first entry at
+                    that time. A counter that is removed keeps its high-water mark, and continues there if it is added
+                    again. A cycling counter cannot be removed.'
                   minItems: 1
                   maxItems: 32
                   x-kubernetes-list-type: map
@@ -282,7 +285,7 @@ spec:
                         type: integer
                         description: "First number that the counter issues, 0 to 2^53 − 1. It cannot be lowered. If it is raised above the next
                           number, for example after an import, the counter continues there once its pods have been
-                          replaced. Default: 1."
+                          replaced. In a family, it applies to new series. Default: 1."
                         minimum: 0
                         maximum: 9007199254740991
                         format: int64
@@ -325,7 +328,8 @@ spec:
                           prefix:
                             type: string
                             description: Text to put before the digits, for example "INV-". In a family, the name of a part in braces, such as
-                              {month}, is replaced by its value.
+                              {month}, is replaced by its value. Every part without a claim must appear in prefix or
+                              suffix.
                             minLength: 0
                             maxLength: 32
                             default: ""
@@ -1453,13 +1457,13 @@ spec:
                   maxLength: 20
                 highWater:
                   type: string
-                  description: "High-water mark of the first counter, as a 64-bit decimal string: the highest reserved number. No higher
+                  description: "High-water mark of the default counter, as a 64-bit decimal string: the highest reserved number. No higher
                     number has been issued. For a cycling counter, it keeps increasing across cycles."
                   minLength: 1
                   maxLength: 20
                 remaining:
                   type: string
-                  description: Count of numbers that the first counter can still reserve before it is exhausted, as a 64-bit decimal
+                  description: Count of numbers that the default counter can still reserve before it is exhausted, as a 64-bit decimal
                     string.
                   minLength: 1
                   maxLength: 20
@@ -1541,7 +1545,7 @@ spec:
         - name: High-Water
           type: string
           jsonPath: .status.highWater
-          description: Highest reserved number of the first counter.
+          description: Highest reserved number of the default counter.
         - name: Age
           type: date
           jsonPath: .metadata.creationTimestamp

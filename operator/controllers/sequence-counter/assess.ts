@@ -1,4 +1,5 @@
-import { HOME, placeholderProblem, replicaOrdinalOf } from '@sluice/contract';
+import { isPreviousRelease } from '@sluice/api';
+import { HOME, omittedPartProblem, placeholderProblem, replicaOrdinalOf } from '@sluice/contract';
 import type { ConditionInput, Lease } from '@sluice/runtime';
 import { degraded } from '../children/degraded.ts';
 import { type Exposure, exposureBefore, exposureOf } from '../children/exposure.ts';
@@ -8,7 +9,7 @@ import { type ChannelState, followChannel } from '../framework/release-channel.t
 import { type StatefulModel, statefulRejection, unchangedVersion } from '../framework/stateful-kind.ts';
 import { type Advance, readAdvance } from './advance.ts';
 import { isBound, storeKeyOf } from './binding.ts';
-import { fixedSettingsRejection } from './fixed-settings.ts';
+import { defaultCounterOf, fixedSettingsRejection, isRecordedBy } from './fixed-settings.ts';
 import { type Ledger, nextNumbers, readLedger, witnessedMarks } from './ledger.ts';
 import type { Observed } from './observe.ts';
 import { countReplicasWithAccess, currentMembers, type Placement, placementOf, reportedErrors } from './placement.ts';
@@ -33,6 +34,8 @@ export interface Model extends StatefulModel {
   readonly knownMarks: ReadonlyMap<string, bigint>;
   /** The key of the ledger in an external store. */
   readonly storeKey: string;
+  /** The counter that serves requests without a name. */
+  readonly defaultCounter: string;
   readonly rollout: Rollout;
   /** The version that all pods run, if there is one. */
   readonly runningVersion: string | undefined;
@@ -61,15 +64,21 @@ export function assess(observed: Observed, nowMs: number, earlierRejection?: Rej
   const regression = findRegression(observed);
   const placement = placementOf(counter, ledger);
   const storeKey = storeKeyOf(counter, ledger);
+  const defaultCounter = defaultCounterOf(counter, ledger);
   const current = currentMembers(counter, members);
   const reported = reportedErrors(current);
-  const rollout = rolloutOf(counter, statefulSet, { image, externalStore: placement.externalStore, storeKey });
+  const rollout = rolloutOf(counter, statefulSet, {
+    image,
+    externalStore: placement.externalStore,
+    storeKey,
+    defaultCounter,
+  });
   const isRolledOut = rollout.complete && rollout.replicas > 0;
   const rejection =
     earlierRejection ??
     statefulRejection(counter, statefulSet, observed.images) ??
     formatRejection(observed) ??
-    retainedSettingsRejection(observed, placement) ??
+    recordedSettingsRejection(observed, placement) ??
     gaplessRejection(observed, placement);
   return {
     rejection,
@@ -83,6 +92,7 @@ export function assess(observed: Observed, nowMs: number, earlierRejection?: Rej
     advance: regression === undefined ? { kind: 'none' } : readAdvance(observed, regression),
     knownMarks: regression === undefined ? new Map() : nextNumbers(counter, ledger, members),
     storeKey,
+    defaultCounter,
     rollout,
     runningVersion: isRolledOut ? counter.spec.version : unchangedVersion(counter, statefulSet, observed.images),
     channelState: followChannel(counter, observed, nowMs),
@@ -97,14 +107,17 @@ export function assess(observed: Observed, nowMs: number, earlierRejection?: Rej
 
 function formatRejection({ counter }: Observed): Rejection | undefined {
   for (const entry of counter.spec.counters) {
-    const problem = placeholderProblem(entry);
+    const problem =
+      placeholderProblem(entry) ?? (isPreviousRelease(counter.spec.version) ? undefined : omittedPartProblem(entry));
     if (problem !== undefined) return { reason: 'InvalidFormat', message: `Counter ${entry.name}: ${problem}.` };
   }
   return undefined;
 }
 
-function retainedSettingsRejection({ counter, ledger }: Observed, { now }: Placement): Rejection | undefined {
-  if (ledger === undefined || isBound(counter, ledger)) return undefined;
+function recordedSettingsRejection({ counter, ledger }: Observed, { now }: Placement): Rejection | undefined {
+  if (ledger === undefined) return undefined;
+  if (isBound(counter, ledger))
+    return isRecordedBy(counter, ledger) ? fixedSettingsRejection(counter, ledger, undefined) : undefined;
   // The Lease only mirrors the marks of an external store, and may lag behind them.
   return fixedSettingsRejection(counter, ledger, now === HOME ? readLedger(ledger)?.highs : undefined);
 }

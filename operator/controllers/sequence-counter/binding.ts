@@ -12,6 +12,7 @@ import {
 import { controllerOf, controllerReference, isOwn, type Lease } from '@sluice/runtime';
 import { labeledOwner } from '../children/labels.ts';
 import { DATA_VERSION_ANNOTATION } from '../framework/release-channel.ts';
+import { fixedSettingsAnnotation } from './fixed-settings.ts';
 import { LEDGER_FINALIZER, ledgerLabels } from './names.ts';
 import { originOf, statusLedgerUid } from './origin.ts';
 
@@ -63,6 +64,7 @@ export function boundLedger(counter: SequenceCounter, lease: Lease): Lease {
     labels: { ...labels, ...ledgerLabels(counter.metadata.name) },
     annotations: {
       ...(isNew ? alignedMarks(counter, annotations ?? {}) : annotations),
+      ...fixedSettingsAnnotation(counter, lease),
       [originKeys.ledgerUid]: uid,
       [originKeys.counterUid]: counter.metadata.uid ?? '',
       [originKeys.storeKey]: storeKeyOf(counter, lease),
@@ -82,6 +84,7 @@ export function needsBinding(counter: SequenceCounter, lease: Lease): boolean {
     annotations[originKeys.ledgerUid] !== uid ||
     annotations[originKeys.counterUid] !== counter.metadata.uid ||
     annotations[originKeys.deletionPolicy] !== deletionPolicy ||
+    annotations[originKeys.fixedSettings] !== fixedSettingsAnnotation(counter, lease)[originKeys.fixedSettings] ||
     isOwn(counter, lease) !== (deletionPolicy === 'Delete')
   );
 }

@@ -45,14 +45,10 @@ export function nextStep(counter: SequenceCounter, model: Model): string {
       : '';
   let remedy = `To resume, ${raiseSeries}${annotate}.`;
   if (advance.kind === 'rejected') {
-    // A user who corrected only the annotation would make the series of a family repeat their lost numbers.
     remedy =
       raiseSeries !== '' ? `To resume, ${raiseSeries}correct the annotation. ${advance.message}` : advance.message;
   }
-  if (hasFamily && regression?.stopsPods === true) {
-    remedy +=
-      ' If the database has lost numbers too, stop the clients until you have raised each series after the advance.';
-  }
+  if (hasFamily) remedy += ' After the advance, each series waits until it is set or confirmed.';
   if (model.incident !== undefined) {
     const { name, namespace } = counter.metadata;
     const accept = `${bookRequests.keyOf('acceptDataLoss')}=${model.incident}`;

@@ -1,37 +1,102 @@
 import type { SequenceCounter } from '@sluice/api';
-import { keepsSeriesNames, parseJson, propertiesOf } from '@sluice/contract';
+import {
+  chooseDefaultCounter,
+  HIGH_PREFIX,
+  HOME,
+  keepsSeriesNames,
+  originKeys,
+  parseJson,
+  propertiesOf,
+} from '@sluice/contract';
 import type { Lease } from '@sluice/runtime';
 import type { Rejection } from '../framework/acceptance.ts';
+import { placementOf } from './placement.ts';
 
-// The CRD rejects a change to a cycle or to the parts of a family, but not the same change in a recreated SequenceCounter.
-// A retained ledger therefore records those settings.
+// The CRD compares a spec only with the previous one, so it misses a counter or a SequenceCounter that is removed and
+// added again. The ledger therefore records the settings whose change could repeat numbers. All functions here are pure.
 
-/** On a retained ledger: a JSON object with the `parts` or the `cycle` of each counter that has either. */
-const FIXED_SETTINGS_KEY = 'ledger.sluice.dev/fixed-settings';
+/** What the annotation records about one counter. Its values are unchecked. */
+interface FixedSettings {
+  /** The counter serves requests without a name. */
+  readonly isDefault?: unknown;
+  readonly parts?: unknown;
+  /** The ledger was migrated out of the database that has the series of this family. */
+  readonly isLeftBehind?: unknown;
+  readonly cycle?: unknown;
+  readonly max?: unknown;
+}
 
 type Counter = SequenceCounter['spec']['counters'][number];
 
-/** Returns the annotation for the retained `ledger`. It keeps the entries of other counters, which can be added again. */
-export function fixedSettingsAnnotation({ spec }: SequenceCounter, ledger: Lease): Record<string, string> {
-  const settings = { ...recordedIn(ledger) };
-  for (const counter of spec.counters) {
-    if (counter.series !== undefined) settings[counter.name] = { parts: partsOf(counter) };
-    else if (counter.cycle === true) settings[counter.name] = { cycle: cycleOf(counter), max: counter.max };
+/** Returns the annotation for `ledger`. It keeps the entries of removed counters, which can be added again. */
+export function fixedSettingsAnnotation(counter: SequenceCounter, ledger: Lease | undefined): Record<string, string> {
+  const settings = recordedFor(counter, ledger);
+  const isBinding = isRecordedBy(counter, ledger);
+  const { counters } = counter.spec;
+  for (const entry of counters) {
+    const earlier = settings.get(entry.name) ?? {};
+    // A spec that contradicts the record is rejected.
+    if (isBinding && changedSettings(entry, earlier, undefined) !== undefined) continue;
+    const { isDefault } = earlier;
+    if (entry.series !== undefined) settings.set(entry.name, { isDefault, parts: partsOf(entry) });
+    else if (entry.cycle === true) settings.set(entry.name, { isDefault, cycle: cycleOf(entry), max: entry.max });
   }
-  return Object.keys(settings).length === 0 ? {} : { [FIXED_SETTINGS_KEY]: JSON.stringify(settings) };
+  const { now, wanted, isRehearsal } = placementOf(counter, ledger);
+  const isLeaving = now !== HOME && now !== wanted && !isRehearsal;
+  for (const name of isLeaving ? familiesOf(counter, ledger) : []) {
+    if (!counters.some((entry) => entry.name === name))
+      settings.set(name, { ...settings.get(name), isLeftBehind: true });
+  }
+  const defaultCounter = defaultCounterOf(counter, ledger);
+  const { isDefault: _earlier, ...others } = settings.get(defaultCounter) ?? {};
+  settings.set(defaultCounter, { isDefault: true, ...others });
+  return { [originKeys.fixedSettings]: JSON.stringify(Object.fromEntries(settings)) };
 }
 
-/** Rejects a spec that could repeat the numbers of the retained `ledger`, whose high-water marks are `highs`. */
+/** Returns the counter that serves requests without a name. It is chosen once, and may have left the spec since. */
+export function defaultCounterOf(counter: SequenceCounter, ledger: Lease | undefined): string {
+  const recorded = recordedDefault(recordedFor(counter, ledger));
+  if (recorded !== undefined) return recorded;
+  const names = counter.spec.counters.map(({ name }) => name);
+  const hadLedger = counter.metadata.annotations?.[originKeys.ledgerUid] !== undefined;
+  const running = counter.status?.counters?.map(({ name }) => name) ?? names;
+  if (hadLedger || isBoundTo(counter, ledger)) return chooseDefaultCounter(names, running);
+  const marks = ledger && Object.keys(ledger.metadata.annotations ?? {}).filter((key) => key.startsWith(HIGH_PREFIX));
+  return chooseDefaultCounter(
+    names,
+    marks?.map((key) => key.slice(HIGH_PREFIX.length)),
+  );
+}
+
+/** Returns the names of all families that the ledger has or had. */
+export function familiesOf(counter: SequenceCounter, ledger: Lease | undefined): string[] {
+  const recorded = [...recordedFor(counter, ledger)]
+    .filter(([, { parts }]) => parts !== undefined)
+    .map(([name]) => name);
+  const specified = counter.spec.counters.filter(({ series }) => series !== undefined).map(({ name }) => name);
+  return [...new Set([...recorded, ...specified])];
+}
+
+/** Whether `counter` has kept the record in its ledger up to date. The previous release writes it only at deletion. */
+export function isRecordedBy(counter: SequenceCounter, ledger: Lease | undefined): boolean {
+  return isBoundTo(counter, ledger) && recordedDefault(recordedFor(counter, ledger)) !== undefined;
+}
+
+/** Rejects a spec that could repeat the numbers of `ledger`, whose high-water marks are `highs`. */
 export function fixedSettingsRejection(
-  { spec }: SequenceCounter,
+  counter: SequenceCounter,
   ledger: Lease,
   highs: ReadonlyMap<string, bigint> | undefined,
 ): Rejection | undefined {
-  const recorded = recordedIn(ledger);
-  for (const counter of spec.counters) {
-    const earlier = changedSettings(counter, propertiesOf(recorded[counter.name]), highs?.get(counter.name));
+  const recorded = recordedFor(counter, ledger);
+  for (const entry of counter.spec.counters) {
+    const earlier = changedSettings(entry, recorded.get(entry.name) ?? {}, highs?.get(entry.name));
     if (earlier === undefined) continue;
-    const message = `Counter ${counter.name} had ${earlier} in the retained ledger, and the new settings could repeat its numbers. Delete this SequenceCounter, and apply it with those settings, or with another name and format for that counter.`;
+    const remedy =
+      recorded.get(entry.name)?.isLeftBehind === true
+        ? 'Give it another name and format.'
+        : 'Give it another name and format, or delete this SequenceCounter and apply it with those settings.';
+    const message = `Counter ${entry.name} had ${earlier}, and the new settings could repeat its numbers. ${remedy}`;
     return { reason: 'DefinitionChanged', message };
   }
   return undefined;
@@ -40,9 +105,10 @@ export function fixedSettingsRejection(
 /** Describes the recorded settings if `counter` must not replace them. A counter that stops cycling continues above them. */
 function changedSettings(
   counter: Counter,
-  { parts, cycle, max }: Record<string, unknown>,
+  { parts, isLeftBehind, cycle, max }: FixedSettings,
   high: bigint | undefined,
 ): string | undefined {
+  if (isLeftBehind === true) return 'series that stayed in the database from which the ledger was migrated';
   if (Array.isArray(parts))
     return keepsSeriesNames(parts, partsOf(counter)) ? undefined : `the series parts ${parts.join(', ')}`;
   const mayHaveWrapped = high === undefined || Number(high) > Number(max);
@@ -58,6 +124,16 @@ function cycleOf({ start, step, min = start, max }: Counter): string {
   return `start ${start}, step ${step}, min ${min} and max ${max}`;
 }
 
-function recordedIn({ metadata }: Lease): Record<string, unknown> {
-  return propertiesOf(parseJson(metadata.annotations?.[FIXED_SETTINGS_KEY]));
+function isBoundTo({ metadata }: SequenceCounter, ledger: Lease | undefined): boolean {
+  return ledger !== undefined && ledger.metadata.annotations?.[originKeys.counterUid] === metadata.uid;
+}
+
+function recordedDefault(settings: ReadonlyMap<string, FixedSettings>): string | undefined {
+  return [...settings].find(([, { isDefault }]) => isDefault === true)?.[0];
+}
+
+/** The SequenceCounter has a copy of the annotation, for the case that its ledger is lost. */
+function recordedFor(counter: SequenceCounter, ledger: Lease | undefined): Map<string, FixedSettings> {
+  const recorded = propertiesOf(parseJson((ledger ?? counter).metadata.annotations?.[originKeys.fixedSettings]));
+  return new Map(Object.entries(recorded).map(([name, settings]) => [name, propertiesOf(settings)]));
 }

@@ -13,6 +13,7 @@ import {
 import type { Lease } from '@sluice/runtime';
 import { isValidText } from '../sanitize-text.ts';
 import { boundLedger, isUnverified, retainedLedger, storeKeyOf } from './binding.ts';
+import { familiesOf, fixedSettingsAnnotation } from './fixed-settings.ts';
 import { counterChild, LEDGER_FINALIZER } from './names.ts';
 import { originOf } from './origin.ts';
 
@@ -99,8 +100,11 @@ export function raisedLedger(
   // under the old one.
   const isRestored = lease === undefined ? originOf(counter).isRestored : isUnverified(counter, lease);
   const storeKey = isRestored && !isExternal ? (counter.metadata.uid ?? '') : storeKeyOf(counter, lease);
+  const families = familiesOf(counter, lease);
   const annotations = {
     ...raised.metadata.annotations,
+    ...fixedSettingsAnnotation(counter, lease),
+    ...(families.length > 0 && { [ledgerKeys.unconfirmed]: families.join() }),
     ...rests,
     ...place,
     [originKeys.storeKey]: storeKey,
@@ -204,6 +208,7 @@ function ledgerObject(counter: SequenceCounter, epoch: bigint, highs: ReadonlyMa
         [ledgerKeys.epoch]: paddedValue(epoch),
         [ledgerKeys.format]: paddedValue(1n),
         [originKeys.deletionPolicy]: counter.spec.deletionPolicy ?? 'Retain',
+        ...fixedSettingsAnnotation(counter, undefined),
         ...Object.fromEntries(marks),
       },
     },

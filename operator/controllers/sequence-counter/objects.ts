@@ -37,19 +37,23 @@ const CONFIG_FILE = 'config.json';
 /** On the pod template: the generation of the StatefulSet whose rollout a later configuration interrupted. */
 const INTERRUPTION_ANNOTATION = 'sluice.dev/interrupted-generation';
 
-/** The external store that the replicas need, if any, and the key of the ledger in it. */
+/** The external store that the replicas need, if any, and what the ledger records for their configuration. */
 export interface StoreInput {
   readonly externalStore: string | undefined;
   readonly storeKey: string;
+  readonly defaultCounter: string;
 }
 
 /** Returns the replicas' configuration file. */
-function configText(counter: SequenceCounter, { externalStore, storeKey }: StoreInput): string {
+function configText(counter: SequenceCounter, { externalStore, storeKey, defaultCounter }: StoreInput): string {
   const { metadata, spec } = counter;
   // A ledger in Redis or etcd must first be migrated, and a Gapless replica cannot open those stores.
   const isMigrating = spec.ordering === 'Gapless' && externalStore?.startsWith('Postgres/') === false;
   const ordering = isMigrating ? 'Confirmed' : spec.ordering;
-  const { counters, leaseDurationSeconds, outageBudgetSeconds, auth, limits } = spec;
+  const counters = spec.counters.toSorted(
+    (a, b) => Number(b.name === defaultCounter) - Number(a.name === defaultCounter),
+  );
+  const { leaseDurationSeconds, outageBudgetSeconds, auth, limits } = spec;
   const settings: CounterSettings = {
     name: metadata.name,
     ordering,
@@ -65,6 +69,7 @@ function configText(counter: SequenceCounter, { externalStore, storeKey }: Store
         ...(series !== undefined && { series }),
       }),
     ),
+    ...(counters[0]?.name !== defaultCounter && { defaultCounter }),
     leaseDurationSeconds,
     outageBudgetSeconds,
     ...(auth?.jwt !== undefined && { auth: { jwt: auth.jwt } }),

@@ -57,6 +57,7 @@ export function originAnnotations(
       [originKeys.counterUid]: uid,
       [originKeys.ledgerUid]: trusted.lease.metadata.uid ?? '',
       [originKeys.storeKey]: trusted.storeKey,
+      [originKeys.fixedSettings]: trusted.lease.metadata.annotations?.[originKeys.fixedSettings] ?? null,
       [originKeys.store]: trusted.store === HOME ? null : trusted.store,
       ...spentAdvance,
     };

@@ -74,6 +74,7 @@ function ledgerAt(high: bigint, more: { epoch?: bigint; uid?: string; holder?: s
         'ledger.sluice.dev/uid': uid,
         'ledger.sluice.dev/counter-uid': owner,
         'ledger.sluice.dev/deletion-policy': 'Retain',
+        'ledger.sluice.dev/fixed-settings': '{"default":{"isDefault":true}}',
         'sluice.dev/epoch': pad(epoch),
         'high.sluice.dev/default': pad(high),
       },

@@ -125,8 +125,16 @@ function wanted(observed: Observed, model: Model): PlannedApply[] {
 }
 
 function childrenInput({ statefulSet, platform }: Observed, model: Model, image: string): ChildrenInput {
-  const { members, placement, storeKey } = model;
-  return { image, platform, live: statefulSet, members, externalStore: placement.externalStore, storeKey };
+  const { members, placement, storeKey, defaultCounter } = model;
+  return {
+    image,
+    platform,
+    live: statefulSet,
+    members,
+    externalStore: placement.externalStore,
+    storeKey,
+    defaultCounter,
+  };
 }
 
 /**

@@ -6,7 +6,13 @@ import { type ChildrenInput, childrenOf, isUpToDate } from './objects.ts';
 
 const stored = readRecordings().find((one) => one.resource.kind === 'SequenceCounter')?.resource as SequenceCounter;
 const resource = { ...stored, metadata: { ...stored.metadata, uid: 'counter' } };
-const input: ChildrenInput = { image: 'counter:1', members: 3, externalStore: undefined, storeKey: '' };
+const input: ChildrenInput = {
+  image: 'counter:1',
+  members: 3,
+  externalStore: undefined,
+  storeKey: '',
+  defaultCounter: 'default',
+};
 const counterWith = (spec: Partial<SequenceCounterSpec>) => ({ ...resource, spec: { ...resource.spec, ...spec } });
 
 function setOf(spec: Partial<SequenceCounterSpec>, more: Partial<ChildrenInput> = {}): StatefulSet {

@@ -75,13 +75,18 @@ function providedOrdering(
  */
 export function numbersStatus(
   counter: SequenceCounter,
-  { ledger, regression, isWaiting }: Pick<Model, 'ledger' | 'regression'> & { readonly isWaiting: boolean },
+  {
+    ledger,
+    regression,
+    defaultCounter,
+    isWaiting,
+  }: Pick<Model, 'ledger' | 'regression' | 'defaultCounter'> & { readonly isWaiting: boolean },
   highWaterDueInMs: number,
 ): { readonly status: NumbersStatus; readonly moved: boolean } {
   // While the ledger is not trusted, keep the previous values, because the status records what has been reserved.
   if (ledger === undefined || regression !== undefined || isWaiting)
     return { status: numbersIn(counter.status), moved: false };
-  const now = numbersOf(counter, ledger);
+  const now = numbersOf(counter, ledger, defaultCounter);
   const kept = counter.status === undefined ? now : withHighWaterOf(now, counter.status);
   return { status: highWaterDueInMs <= 0 ? now : kept, moved: JSON.stringify(now) !== JSON.stringify(kept) };
 }
@@ -90,7 +95,7 @@ export function numbersStatus(
 type NumbersStatus = Pick<SequenceCounterStatus, 'holder' | 'epoch' | 'highWater' | 'remaining' | 'counters'>;
 
 /** Returns the status fields for the ledger's current state. */
-function numbersOf(counter: SequenceCounter, ledger: Ledger): NumbersStatus {
+function numbersOf(counter: SequenceCounter, ledger: Ledger, defaultCounter: string): NumbersStatus {
   const { counters, ordering } = counter.spec;
   const held = hasHolder(ordering) && ledger.holder !== '';
   const shared = { ...(held && { holder: ledger.holder }), epoch: String(ledger.epoch) };
@@ -103,7 +108,7 @@ function numbersOf(counter: SequenceCounter, ledger: Ledger): NumbersStatus {
     const highWater = high > BigInt(start) ? reserved : 0n;
     return { name, ...shared, highWater: String(highWater), remaining: String(left), ledgerUID: ledger.uid };
   });
-  const [first] = entries;
+  const first = entries.find(({ name }) => name === defaultCounter) ?? entries[0];
   return {
     ...shared,
     ...(first !== undefined && { highWater: first.highWater, remaining: first.remaining }),

@@ -77,7 +77,13 @@ describe.for(versions)('programs of $version', ({ version, orderBook, sequenceCo
   test('a counter replica gets only settings that it knows', () => {
     const counter = resource('numbers', sequenceCounter.spec) as SequenceCounter;
     const { environment, probes, file } = written(
-      childrenOfCounter(counter, { image: '', members: 3, externalStore: undefined, storeKey: '' }),
+      childrenOfCounter(counter, {
+        image: '',
+        members: 3,
+        externalStore: undefined,
+        storeKey: '',
+        defaultCounter: 'default',
+      }),
     );
     expect(environment, advice(version)).toMatchObject(sequenceCounter.environment);
     expect(probes, advice(version)).toEqual(sequenceCounter.probes);

@@ -11,7 +11,7 @@ import { counters, reserveNumbers } from './ledger-inputs.ts';
 export async function writeStoppedLedger(directory: string): Promise<Files> {
   const [data, backup] = [join(directory, 'data'), join(directory, 'backup')];
   const log = createLogger('fixture', 'silent');
-  const copy = openStateDirectory(join(directory, 'state'), {}, log);
+  const copy = openStateDirectory(join(directory, 'state'), {});
   const open = () => new GuardedLedger({ store: openFileLedger(data, counters), copy, log, newNonce: () => 'stop' });
 
   await open().close();

@@ -109,7 +109,6 @@ interface Counter {
 
 interface PendingClaim {
   readonly claim: Claim;
-  readonly purpose: Write['purpose'];
   /** The monotonic time (ms) of the next attempt, or infinity while one is in flight. */
   dueAt: number;
 }
@@ -238,20 +237,10 @@ export class Allocator {
     if (this.lease !== undefined) this.dropLeaseAndNumbers();
   }
 
-  /**
-   * Whether the pending blocks are used even if their claim fails. A `Strict` holder that has claimed its first blocks
-   * does so, and then needs only its store. No other process reserves numbers during its lease, and its own memory
-   * reveals a lost write.
-   */
-  get isClaimOptional(): boolean {
-    return this.options.ordering === 'Strict' && this.pendingClaim?.purpose === 'renew';
-  }
-
   /** Reports that the claim could not be recorded or compared. */
   claimFailed(claim: Claim, now: Instant): void {
     if (this.pendingClaim?.claim !== claim) return;
-    if (this.isClaimOptional) this.claimDone(claim, new Map(), now);
-    else if (this.stopping) this.pendingClaim = undefined;
+    if (this.stopping) this.pendingClaim = undefined;
     else this.pendingClaim.dueAt = now.monotonic + MAX_RETRY_MS;
   }
 
@@ -533,7 +522,7 @@ export class Allocator {
       this.invited = false;
     }
     this.epoch = record.epoch;
-    if (blocks.size > 0) this.pendingClaim = { claim: claimOf(blocks, over.record, record), purpose, dueAt: 0 };
+    if (blocks.size > 0) this.pendingClaim = { claim: claimOf(blocks, over.record, record), dueAt: 0 };
   }
 
   private refill({ blocks, after, epoch }: Claim, now: Instant): void {

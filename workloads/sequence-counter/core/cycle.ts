@@ -22,6 +22,11 @@ export interface CycledNumber {
   readonly cycle: bigint;
 }
 
+/** A range within one cycle, which is absent for a counter that does not wrap around. */
+export interface CycledRange extends Range {
+  readonly cycle?: bigint;
+}
+
 /**
  * Maps a ledger number to the value and cycle that clients receive. Ledger numbers never wrap, so that high-water marks
  * never decrease. The first cycle runs from `start` to `max`, and all later ones from `min` to `max`. This is a pure
@@ -40,15 +45,15 @@ export function inCycle(number: bigint, { start, step, cycle }: Steps): CycledNu
  * Maps ledger ranges to the ranges that clients receive. A range that passes `max` is split and continues at `min`.
  * This is a pure function.
  */
-export function rangesInCycle(ranges: readonly Range[], counter: Steps): readonly Range[] {
+export function rangesInCycle(ranges: readonly Range[], counter: Steps): readonly CycledRange[] {
   const { cycle, step } = counter;
   if (cycle === undefined) return ranges;
-  const cycled: Range[] = [];
+  const cycled: CycledRange[] = [];
   for (const { first, count } of ranges) {
     for (let done = 0; done < count; ) {
-      const { value } = inCycle(first + BigInt(done) * step, counter);
+      const { value, cycle: wraps } = inCycle(first + BigInt(done) * step, counter);
       const room = Number((cycle.max - value) / step + 1n);
-      const part = { first: value, count: Math.min(room, count - done) };
+      const part = { first: value, count: Math.min(room, count - done), cycle: wraps };
       cycled.push(part);
       done += part.count;
     }

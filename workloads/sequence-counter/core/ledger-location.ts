@@ -1,5 +1,6 @@
 import { CLOSED_FORMAT, type CounterMark, FORMAT_VERSION, type LedgerRecord } from './record.ts';
 import type { LedgerSnapshot } from './regression-check.ts';
+import { revisionOf, withWaitingFamilies } from './series-recovery.ts';
 import { larger } from './value.ts';
 
 // A ledger can migrate between its Lease in the cluster (`home`) and one external store (`away`), each of which has a
@@ -64,6 +65,12 @@ export function isAdvanced({ successor, nonce }: LedgerRecord): boolean {
  * epoch, the result also has no holder and an epoch above it, so applying an advance twice evicts no holder.
  */
 export function advancedBy(record: LedgerRecord, advance: LedgerRecord): LedgerRecord {
+  const raised = raisedTo(record, advance);
+  const isNew = advance.epoch > record.epoch || revisionOf(advance) > revisionOf(record);
+  return isNew && advance.unconfirmed !== undefined ? withWaitingFamilies(raised, advance.unconfirmed) : raised;
+}
+
+function raisedTo(record: LedgerRecord, advance: LedgerRecord): LedgerRecord {
   const marks = new Map(record.marks);
   for (const [name, mark] of advance.marks) marks.set(name, furthestMark(marks.get(name) ?? mark, mark));
   if (advance.epoch <= record.epoch)

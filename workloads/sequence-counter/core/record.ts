@@ -61,10 +61,17 @@ export interface LedgerRecord {
   readonly successor?: string;
   /** `Gapless`: the counters that issue no new numbers. The series of a family are retired in their own rows. */
   readonly retired?: readonly string[];
+  /** `Gapless`: the families whose series wait after an advance, except for the `confirmed` ones. See `isWaiting`. */
+  readonly unconfirmed?: readonly string[];
+  readonly confirmed?: readonly string[];
+  /** `Gapless`: the series that were confirmed while the counter was stopped at this revision. */
+  readonly repairs?: { readonly revision: string; readonly confirmed: readonly string[] };
   /** `Gapless`: the formats of the counters when the table of numbers began to store the text of each number. */
   readonly earlierFormats?: Readonly<Record<string, NumberFormat>>;
   /** Standalone: the last definition of each cycling counter and family. In a cluster, the API server guards them. */
   readonly definitions?: readonly Definition[];
+  /** Standalone: the counter that serves requests without a name. */
+  readonly defaultCounter?: string;
 }
 
 /** The settings of a counter that determine which numbers it has issued. Numbers are decimal strings. */

@@ -1,11 +1,12 @@
-import { alignUp, REVISION_MARK } from '@sluice/contract';
+import { REVISION_MARK } from '@sluice/contract';
 import { alignedMark, type CounterConfig, type CounterMark, type LedgerRecord } from '../core/record.ts';
+import { isWaiting, withConfirmations } from '../core/series-recovery.ts';
 import type { Changes, NumberEntry, TransactionState } from './register.ts';
 import { type SeriesKey, type SeriesState, seriesId } from './series.ts';
 
 /** The state of a transaction together with the changes that its operations have made so far. */
 export class Draft {
-  private readonly record: LedgerRecord;
+  private record: LedgerRecord;
   private readonly storedSeries: ReadonlyMap<string, SeriesState>;
   private readonly marks: Map<string, CounterMark>;
   private readonly retired: Set<string>;
@@ -28,14 +29,23 @@ export class Draft {
 
   /** A counter keeps its state in the ledger record, and a series of a family in its own row. */
   seriesState(counter: CounterConfig, key: SeriesKey): SeriesState {
-    const { name, start, step } = counter;
+    const { name, start } = counter;
     if (key.series === undefined) {
       const { high, rest = high } = alignedMark({ ...this.record, marks: this.marks }, counter);
       return { next: rest, isRetired: this.retired.has(name) };
     }
     const id = seriesId(key);
-    const { next, isRetired } = this.series.get(id) ?? this.storedSeries.get(id) ?? { next: start, isRetired: false };
-    return { next: alignUp(next, start, step), isRetired };
+    return this.series.get(id) ?? this.storedSeries.get(id) ?? { next: start, isRetired: false };
+  }
+
+  isWaiting(key: SeriesKey): boolean {
+    return isWaiting(this.record, key.counter, seriesId(key));
+  }
+
+  confirm(key: SeriesKey): void {
+    if (!this.isWaiting(key)) return;
+    this.hasChanges = true;
+    this.record = withConfirmations(this.record, [seriesId(key)]);
   }
 
   setSeriesState(key: SeriesKey, state: SeriesState): void {

@@ -5,10 +5,13 @@ import type { Logger } from '@sluice/runtime/telemetry';
 import type { AllocatorView } from '../core/allocator.ts';
 import { type CounterConfig, type LedgerRecord, marksOf, remainingNumbers } from '../core/record.ts';
 import { type Floor, LedgerRefused, newMemory, regression, remember } from '../core/regression-check.ts';
+import { revisionOf, withRepairs } from '../core/series-recovery.ts';
+import { highestMarks } from '../core/value.ts';
 import { counterErrors, isLaterVersion, rejections } from '../errors.ts';
 import type { Witness } from '../ledger/witness.ts';
 import type { Changes, Decision, NumberRegister, Operation, TransactionState } from './register.ts';
-import { type Applied, applyOperations, type Results } from './transaction.ts';
+import { seriesId } from './series.ts';
+import { type Applied, applyOperations, confirms, type Results } from './transaction.ts';
 
 export interface GaplessOptions {
   readonly clock: Clock;
@@ -17,7 +20,7 @@ export interface GaplessOptions {
   readonly register: NumberRegister;
   /** Reads the high-water marks that the cluster records outside the ledger. */
   readonly readFloor: (signal: AbortSignal) => Promise<Floor | undefined>;
-  readonly witness: Pick<Witness, 'write'>;
+  readonly witness: Pick<Witness, 'write' | 'isBehind'>;
   /** Returns why the store has no open ledger, or undefined if the ledger is still being migrated to it. */
   readonly absenceReason?: () => string | undefined;
   /** How long a request waits for numbers, in ms. */
@@ -54,6 +57,7 @@ const IDLE_READ_MS = 2_000;
  * The interval at which high-water marks are written to this replica's Lease. A write takes at most one more second.
  */
 const WITNESS_MS = 500;
+/** A replica pauses if its marks stay unrecorded for this long, and waits as long for those of the other replicas. */
 const ALL_WITNESSED_MS = 2_000;
 
 /**
@@ -72,8 +76,10 @@ export class GaplessNumbers {
   private hasRead = false;
   private lastError: string | undefined;
   private verifiedServer: { readonly origin: string; readonly floor: Floor } | undefined;
-  private unverifiedServer: { readonly origin: string; readonly since: number } | undefined;
   private unwitnessed: LedgerRecord | undefined;
+  /** The monotonic time (ms) of the oldest transaction that this replica's Lease may lack. */
+  private unwitnessedSince: number | undefined;
+  private hasWaitingSeries = false;
   private witnessing: Promise<void> | undefined;
   private running: Promise<void> | undefined;
   private wake: () => void = () => undefined;
@@ -160,10 +166,16 @@ export class GaplessNumbers {
 
   private async run(): Promise<void> {
     while (!this.closing.signal.aborted) {
-      const isServed = await this.serve(this.nextBatch());
-      if (!isServed) await pause(this.options.clock, RETRY_MS, this.closing.signal).catch(() => undefined);
+      const isPaused = this.refusalReason === undefined && this.isWitnessOverdue();
+      const isServed = await this.serve(isPaused ? [] : this.nextBatch());
+      if (!isServed || isPaused) await pause(this.options.clock, RETRY_MS, this.closing.signal).catch(() => undefined);
       else if (this.waiters.size === 0) await this.idle();
     }
+  }
+
+  private isWitnessOverdue(): boolean {
+    const { unwitnessedSince: since, options } = this;
+    return since !== undefined && options.clock.monotonic() - since > ALL_WITNESSED_MS;
   }
 
   private nextBatch(): Waiter[] {
@@ -230,7 +242,33 @@ export class GaplessNumbers {
     const wouldBeUndone = record.successor !== undefined && operations.some(({ series }) => series === undefined);
     const changesNumbers = changes !== undefined && changes.updated.length > 0;
     if (wouldBeUndone || changesNumbers) return { result: obstacle };
-    return { result: { kind: 'repaired', ...applied }, changes: changes && atRevisionOf(record, changes) };
+    return { result: { kind: 'repaired', ...applied }, changes: this.repairOf(record, changes, operations, applied) };
+  }
+
+  /** Keeps the revision of `record`, which would otherwise catch up with the lost one and end the stop. */
+  private repairOf(
+    record: LedgerRecord,
+    changes: Changes | undefined,
+    operations: readonly Operation[],
+    { results }: Applied,
+  ): Changes | undefined {
+    const confirmed = operations.filter((one, index) => confirms(one) && !(results[index] instanceof CodedError));
+    if (changes === undefined && confirmed.length === 0) return undefined;
+    const written = changes ?? { record, inserted: [], updated: [], series: new Map() };
+    const marks = new Map(written.record.marks).set(REVISION_MARK, { high: revisionOf(record) });
+    const known = highestMarks(marksOf(record), this.memory.highs, this.verifiedServer?.floor.witnessed ?? new Map());
+    const repaired = withRepairs({ ...written.record, marks }, known.get(REVISION_MARK) ?? 0n, confirmed.map(seriesId));
+    return { ...written, record: repaired };
+  }
+
+  /** Reports families with waiting series as a persistent fault, which the operator shows as `Degraded`. */
+  private reportWaitingSeries({ unconfirmed = [] }: LedgerRecord): void {
+    const { counters, log } = this.options;
+    const family = counters.find(({ name }) => unconfirmed.includes(name));
+    if (this.hasWaitingSeries === (family !== undefined)) return;
+    this.hasWaitingSeries = family !== undefined;
+    if (family === undefined) log.info({ recovered: 'series' }, 'All series are confirmed.');
+    else log.warn({ failing: 'series' }, rejections.unconfirmed(family.name).message);
   }
 
   /** Returns why no operation may be applied to `record`, or undefined if they may. */
@@ -266,6 +304,7 @@ export class GaplessNumbers {
         const { record, changes } = outcome;
         remember({ record, version: '', id: '' }, this.memory);
         this.record = record;
+        this.reportWaitingSeries(record);
         this.refusalReason = undefined;
         // A retry changes nothing, but may be the first to respond with numbers whose commit had an unknown outcome.
         if (changes !== undefined || batch.length > 0) this.scheduleWitnessWrite(record);
@@ -277,13 +316,16 @@ export class GaplessNumbers {
 
   /**
    * Trusts a new server, which may be a lagging standby or a restored backup, only after a delay. The delay lets all
-   * replicas write their latest high-water marks to their Leases before the ledger is compared with them.
+   * replicas write their latest high-water marks to their Leases before the ledger is compared with them. They can do so
+   * only while the API server responds, so a failed read starts the delay again.
    */
   private async verifyServer(origin: string): Promise<void> {
     const { clock, readFloor } = this.options;
-    const now = clock.monotonic();
-    if (this.unverifiedServer?.origin !== origin) this.unverifiedServer = { origin, since: now };
-    if (now - this.unverifiedServer.since < ALL_WITNESSED_MS) return;
+    for (let waitedMs = 0; waitedMs < ALL_WITNESSED_MS; waitedMs += WITNESS_MS) {
+      await readFloor(this.closing.signal);
+      await pause(clock, WITNESS_MS, this.closing.signal).catch(() => undefined);
+      if (this.closing.signal.aborted) return;
+    }
     // Compare only the high-water marks and not the ledger ID, because a user may have had the ledger recreated.
     const { ledgerId: _of, ...floor } = (await readFloor(this.closing.signal)) ?? { highWater: new Map() };
     this.verifiedServer = { origin, floor };
@@ -291,6 +333,7 @@ export class GaplessNumbers {
 
   private scheduleWitnessWrite(record: LedgerRecord): void {
     this.unwitnessed = record;
+    this.unwitnessedSince ??= this.options.clock.monotonic();
     this.witnessing ??= this.writeWitness().finally(() => {
       this.witnessing = undefined;
     });
@@ -300,9 +343,12 @@ export class GaplessNumbers {
     const { clock, witness } = this.options;
     for (let record = this.unwitnessed; record !== undefined; record = this.unwitnessed) {
       this.unwitnessed = undefined;
+      const startedAt = clock.monotonic();
       // Do not abort writing the high-water marks at shutdown, because the next process needs them to detect a
       // rollback.
       await witness.write(marksOf(record), new AbortController().signal);
+      if (witness.isBehind === true && !this.closing.signal.aborted) this.unwitnessed ??= record;
+      else this.unwitnessedSince = this.unwitnessed === undefined ? undefined : startedAt;
       await pause(clock, WITNESS_MS, this.closing.signal).catch(() => undefined);
     }
   }
@@ -320,7 +366,7 @@ export class GaplessNumbers {
 }
 
 /**
- * Whether an operation is allowed while the counter is stopped: raising a series, or recording a lost number with its
+ * Whether an operation is allowed while the counter is stopped: raising or confirming a series, or recording a lost number with its
  * key. Both must precede the advance, after which clients get the next numbers and retry their keys.
  */
 function isRepair(operation: Operation): boolean {
@@ -330,12 +376,6 @@ function isRepair(operation: Operation): boolean {
 /** Whether a transaction has operations, and all of them are allowed while the counter is stopped. */
 export function isRepairBatch(operations: readonly Operation[]): boolean {
   return operations.length > 0 && operations.every(isRepair);
-}
-
-/** Keeps the revision of `record`, which would otherwise catch up with the lost one and end the stop. */
-function atRevisionOf(record: LedgerRecord, changes: Changes): Changes {
-  const marks = new Map(changes.record.marks).set(REVISION_MARK, record.marks.get(REVISION_MARK) ?? { high: 0n });
-  return { ...changes, record: { ...changes.record, marks } };
 }
 
 function respond(batch: readonly Waiter[], { results }: Applied): void {

@@ -34,6 +34,8 @@ export interface UpdateSeries extends SeriesKey {
   readonly kind: 'update';
   readonly next?: bigint | undefined;
   readonly isRetired?: boolean | undefined;
+  /** Confirms that the next number is unused, as `next` does too. Without a series, it confirms a whole family. */
+  readonly isConfirmed?: boolean | undefined;
 }
 
 export type Operation = Take | Settle | UpdateSeries;

@@ -66,7 +66,6 @@ async function startCounter(name: string, spec: object) {
   return {
     as,
     restart,
-    output: () => running.output(),
     advance: (...targets: string[]) => run('advance', ...targets, ...args),
   };
 }
@@ -189,7 +188,10 @@ test('a dump that predates a Void stops the counter, and a family resumes withou
   await restore();
   expect(await acme.next('b', { series })).toMatchObject(regressed);
   expect(await advance()).toMatchObject({ code: 0 });
-  await expect.poll(() => acme.next('b', { series })).toMatchObject({ value: '2' });
+  await expect.poll(() => acme.next('b', { series })).toMatchObject({ code: 'SLUICE_SERIES_UNCONFIRMED' });
+  expect(await acme.put('series', { confirmed: true })).toMatchObject(forbidden);
+  await as('admin').put('series', { confirmed: true });
+  expect(await acme.next('b', { series })).toMatchObject({ value: '2' });
 
   await dump();
   await acme.next('c', { series });
@@ -219,8 +221,9 @@ test('a family does not start with its parts in another order', { tags: LONG_TAG
   expect(await as('acme').next('b', { series: 'acme/2027-01' })).toMatchObject({ value: '2' });
 });
 
-test('a format that omits a part causes a warning at startup', async () => {
-  const receipts = { ...invoices, name: 'receipts', format: { prefix: 'R-{month}-' } };
-  const { output } = await startCounter('formats', { counters: [invoices, receipts, tickets] });
-  await expect.poll(() => output().match(/counter \S+ omits [^,]+/g)).toEqual(['counter receipts omits {tenant}']);
+test('a format that omits a part is refused, unless a claim confines that part', async () => {
+  const withPrefix = (prefix: string) => ({ counters: [{ ...invoices, format: { prefix, padding: 4 } }] });
+  await expect(startCounter('formats', withPrefix('INV-'))).rejects.toThrow('format omits {month}, so');
+  const { as } = await startCounter('formats', withPrefix('INV-{month}-'));
+  expect(await as('acme').next('a', { series: 'acme/01' })).toMatchObject({ text: 'INV-01-0001' });
 });

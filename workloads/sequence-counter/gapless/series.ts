@@ -37,15 +37,6 @@ export function formatOfSeries(counter: CounterConfig, series: string | undefine
   return { ...format, prefix: expand(format.prefix), suffix: expand(format.suffix ?? '') };
 }
 
-/** Returns a warning if the format of a family omits a part, so that different series get the same texts. */
-export function formatWarning({ name, format, series }: CounterConfig): string | undefined {
-  if (format === undefined || series === undefined) return undefined;
-  const placeholders = series.parts.map((part) => `{${part.name}}`);
-  const omitted = placeholders.filter((one) => !format.prefix.includes(one) && !format.suffix?.includes(one));
-  if (omitted.length === 0) return undefined;
-  return `The format of counter ${name} omits ${omitted.join(' and ')}, so different series issue the same texts. If texts must be unique across series, put every part in the prefix or suffix.`;
-}
-
 /** Removes NUL characters, which PostgreSQL cannot store, and replaces unpaired surrogates. */
 export function storable(text: string): string {
   return text.replaceAll('\0', '').toWellFormed();

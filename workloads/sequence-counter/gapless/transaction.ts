@@ -1,4 +1,4 @@
-import { alignUp, MAX_VALUE, type NumberFormat } from '@sluice/contract';
+import { MAX_VALUE, type NumberFormat } from '@sluice/contract';
 import { CodedError } from '@sluice/kit';
 import { textOf } from '../core/number-text.ts';
 import type { CounterConfig, LedgerRecord } from '../core/record.ts';
@@ -90,6 +90,7 @@ function take(context: Context, request: Take): Grant | CodedError {
     const message = `Series ${seriesId(request)} is retired. Use another series, or have an administrator resume this one.`;
     return new CodedError(counterErrors.seriesRetired, message);
   }
+  if (draft.isWaiting(request)) return rejections.unconfirmed(counter.name);
   const last = next + BigInt(count - 1) * step;
   if (last > max) return rejections.exhausted(seriesId(request));
   const entries = Array.from({ length: count }, (_, part) => ({
@@ -163,8 +164,10 @@ function settle(context: Context, settlement: Settle): NumberEntry | CodedError 
 function unrecordedEntry(context: Context, settlement: Settle): NumberEntry | CodedError {
   const { draft, counter } = context;
   const { subject, number } = settlement;
-  const isPassed = number < draft.seriesState(counter, settlement).next;
-  if (!isPassed || !isInSequence(counter, number)) return new CodedError(counterErrors.unknownNumber);
+  const { next } = draft.seriesState(counter, settlement);
+  // A series that is still below `start` began before it was raised.
+  const isPassed = number < next && (number >= counter.start || next < counter.start);
+  if (!isPassed || !isInSequence(counter, next, number)) return new CodedError(counterErrors.unknownNumber);
   // The substitute contains a space, so no client can send it as a key.
   const key = settlement.key ?? `${seriesId(settlement)} ${number}`;
   if (draft.entriesOf(subject, key).length > 0) return keyReused();
@@ -174,22 +177,27 @@ function unrecordedEntry(context: Context, settlement: Settle): NumberEntry | Co
 function updateSeries({ draft, counter }: Context, update: UpdateSeries): SeriesState | CodedError {
   const before = draft.seriesState(counter, update);
   const { next = before.next, isRetired = before.isRetired } = update;
-  if (next === before.next && isRetired === before.isRetired) return before;
   if (next < before.next) {
     const message = `The next number of series ${seriesId(update)} is ${before.next}. It cannot be lowered to ${next}, because the numbers in between may be in use.`;
     return new CodedError(counterErrors.nextRejected, message);
   }
-  if (next !== before.next && !isInSequence(counter, next)) {
-    const { start, step, max = MAX_VALUE } = counter;
-    const message = `${next} is not a number of counter ${counter.name}, which counts from ${start} to ${max} in steps of ${step}.`;
+  if (next !== before.next && !isInSequence(counter, before.next, next)) {
+    const { step, max = MAX_VALUE } = counter;
+    const message = `${next} is not a number of series ${seriesId(update)}, which counts from ${before.next} to ${max} in steps of ${step}.`;
     return new CodedError(counterErrors.nextRejected, message);
   }
-  draft.setSeriesState(update, { next, isRetired });
+  if (confirms(update)) draft.confirm(update);
+  if (next !== before.next || isRetired !== before.isRetired) draft.setSeriesState(update, { next, isRetired });
   return { next, isRetired };
 }
 
-function isInSequence({ start, step, max = MAX_VALUE }: CounterConfig, number: bigint): boolean {
-  return number <= max && alignUp(number, start, step) === number;
+/** Whether the operation states that the next number of its series is unused. */
+export function confirms(operation: Operation): boolean {
+  return operation.kind === 'update' && (operation.next !== undefined || operation.isConfirmed === true);
+}
+
+function isInSequence({ step, max = MAX_VALUE }: CounterConfig, next: bigint, number: bigint): boolean {
+  return number <= max && (number - next) % step === 0n;
 }
 
 function keyReused(): CodedError {

@@ -7,6 +7,12 @@ import { SEPARATOR } from '../gapless/series.ts';
 
 type Request = Pick<FastifyRequest, 'caller' | 'method'>;
 
+export interface Counters {
+  readonly counters: readonly CounterConfig[];
+  /** The counter that serves requests without a name. It may have been removed. Default: the first one. */
+  readonly defaultCounter?: string | undefined;
+}
+
 /** One part of a series name. It is ASCII, because Unicode has several spellings for text that looks the same. */
 const PART = /^[\x21-\x7e]{1,100}$/;
 
@@ -29,22 +35,27 @@ function mayUse(request: Request, counter: CounterConfig): boolean {
 }
 
 /**
- * Returns the counter called `name`, or the first counter if `name` is undefined. Throws SLUICE_UNKNOWN_COUNTER if it
+ * Returns the counter called `name`, or the default counter if `name` is undefined. Throws SLUICE_UNKNOWN_COUNTER if it
  * does not exist, and SLUICE_FORBIDDEN if the caller may not use it.
  */
 export function counterFor(
   request: Request,
   counters: readonly CounterConfig[],
   name: string | undefined,
+  defaultCounter = counters[0]?.name,
 ): CounterConfig {
-  const counter = name === undefined ? counters[0] : counters.find((one) => one.name === name);
+  const counter = counters.find((one) => one.name === (name ?? defaultCounter));
   if (counter === undefined) {
     const available = counters.filter((one) => mayUse(request, one)).map((one) => one.name);
-    const message = `Counter "${name}" does not exist. Available counters: ${available.join(', ') || 'none'}.`;
+    const problem =
+      name === undefined
+        ? 'The default counter was removed, so a request must name its counter'
+        : `Counter "${name}" does not exist`;
+    const message = `${problem}. Available counters: ${available.join(', ') || 'none'}.`;
     throw new CodedError(counterErrors.unknownCounter, message);
   }
   if (mayUse(request, counter)) return counter;
-  const which = name === undefined ? 'the first counter' : `counter ${name}`;
+  const which = name === undefined ? 'the default counter' : `counter ${name}`;
   const message = `The subject of this token is not allowed to use ${which}. Use the token of a subject that the counter lists in its subjects field.`;
   throw new CodedError(serviceErrors.forbidden, message);
 }

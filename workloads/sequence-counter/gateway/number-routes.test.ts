@@ -28,28 +28,32 @@ beforeAll(() => {
       key: `order-${index + 1}`,
     };
   });
-  addNumberRoutes(app, counters, {
-    listNumbers: async ({ after, limit }) => {
-      if (isUnavailable) throw new Error('connect ECONNREFUSED');
-      return entries.filter(({ number }) => number > after.number).slice(0, limit);
+  addNumberRoutes(
+    app,
+    { counters },
+    {
+      listNumbers: async ({ after, limit }) => {
+        if (isUnavailable) throw new Error('connect ECONNREFUSED');
+        return entries.filter(({ number }) => number > after.number).slice(0, limit);
+      },
+      settle: async (settlement) => {
+        const state = {
+          record: emptyRecord(counters, 0),
+          origin: '',
+          now: takenAt,
+          storesResponses: false,
+          entries,
+          series: new Map(),
+        };
+        const [result] = applyOperations(state, counters, [settlement]).results;
+        if (result === undefined || !('number' in result)) throw result;
+        entries = entries.map((one) => (one.number === result.number ? result : one));
+        return result;
+      },
+      listSeries: () => expect.unreachable(),
+      updateSeries: () => expect.unreachable(),
     },
-    settle: async (settlement) => {
-      const state = {
-        record: emptyRecord(counters, 0),
-        origin: '',
-        now: takenAt,
-        storesResponses: false,
-        entries,
-        series: new Map(),
-      };
-      const [result] = applyOperations(state, counters, [settlement]).results;
-      if (result === undefined || !('number' in result)) throw result;
-      entries = entries.map((one) => (one.number === result.number ? result : one));
-      return result;
-    },
-    listSeries: () => expect.unreachable(),
-    updateSeries: () => expect.unreachable(),
-  });
+  );
 });
 afterAll(() => app.close());
 

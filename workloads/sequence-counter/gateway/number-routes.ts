@@ -5,7 +5,7 @@ import type { CounterConfig } from '../core/record.ts';
 import { counterErrors, isLaterVersion } from '../errors.ts';
 import { type NumberBook, type NumberEntry, numberStates } from '../gapless/register.ts';
 import { storable } from '../gapless/series.ts';
-import { checkListedSeries, checkSeries, counterFor, isAdministrator, subjectOf } from './access.ts';
+import { type Counters, checkListedSeries, checkSeries, counterFor, isAdministrator, subjectOf } from './access.ts';
 import {
   counterName,
   decimal,
@@ -104,7 +104,7 @@ const settleBody = Type.Object(
 /**
  * Adds `GET /v1/numbers` and `PUT /v1/numbers/{number}`, which list and set the states of a gapless counter's numbers.
  */
-export function addNumberRoutes(app: FastifyInstance, counters: readonly CounterConfig[], book: NumberBook): void {
+export function addNumberRoutes(app: FastifyInstance, { counters, defaultCounter }: Counters, book: NumberBook): void {
   app.get<{ Querystring: Type.Static<typeof listQuery> }>(
     '/v1/numbers',
     {
@@ -117,7 +117,7 @@ export function addNumberRoutes(app: FastifyInstance, counters: readonly Counter
     },
     async (request, reply) => {
       const { counter: name, series, state, after, afterSeries, limit = 100 } = request.query;
-      const counter = counterFor(request, counters, name);
+      const counter = counterFor(request, counters, name, defaultCounter);
       checkListedSeries(request, counter, series);
       const isWholeFamily = counter.series !== undefined && series === undefined;
       if (isWholeFamily ? (after === undefined) !== (afterSeries === undefined) : afterSeries !== undefined) {
@@ -157,7 +157,7 @@ export function addNumberRoutes(app: FastifyInstance, counters: readonly Counter
     },
     async (request) => {
       const { counter: name, series, state, key, subject = subjectOf(request), note = '' } = request.body;
-      const counter = counterFor(request, counters, name);
+      const counter = counterFor(request, counters, name, defaultCounter);
       rejectConflictingQuery(request.query, { counter: counter.name, series });
       checkSeries(request, counter, series);
       if (subject !== subjectOf(request) && !isAdministrator(request, counter)) {

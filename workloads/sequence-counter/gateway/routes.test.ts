@@ -32,7 +32,7 @@ describe('the routes of a counter', () => {
   });
   afterAll(() => app.close());
 
-  it('return one number of the first counter, as a string, for a request without a body', async () => {
+  it('return one number of the default counter, as a string, for a request without a body', async () => {
     const response = await app.inject({ method: 'POST', url: '/v1/next' });
     expect(response.statusCode).toBe(200);
     expect(response.headers['cache-control']).toBe('no-store');
@@ -74,8 +74,8 @@ describe('the routes of a counter', () => {
     expect(response.json()).toEqual({ counter: 'refunds', value: ranges[0]?.first, ranges, step: '10', epoch: '41' });
     const around = (await send({ counter: 'tickets', count: 7 })).json();
     expect(around.ranges).toEqual([
-      { first: '5', count: 5 },
-      { first: '0', count: 2 },
+      { first: '5', count: 5, cycle: '461168601842738790' },
+      { first: '0', count: 2, cycle: '461168601842738791' },
     ]);
     expect((await send({ count: 2 }, 'return=representation')).json()).toHaveProperty('values');
   });
@@ -171,6 +171,6 @@ it('a mistyped counter name lists only the counters that the caller may use', ()
   expect(() => counterFor(request, own, 'glbex')).toThrow(
     'Counter "glbex" does not exist. Available counters: globex.',
   );
-  // The first counter is the default, and its name is not revealed either.
-  expect(() => counterFor(request, own, undefined)).toThrow(/not allowed to use the first counter/);
+  // The name of the default counter is not revealed either.
+  expect(() => counterFor(request, own, undefined)).toThrow(/not allowed to use the default counter/);
 });

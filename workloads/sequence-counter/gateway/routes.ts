@@ -2,12 +2,12 @@ import { MAX_VALUE } from '@sluice/contract';
 import { CodedError, rejectForeignPage, reportIgnored, serviceErrors } from '@sluice/kit';
 import type { FastifyInstance } from 'fastify';
 import * as Type from 'typebox';
-import { inCycle, rangesInCycle } from '../core/cycle.ts';
+import { rangesInCycle } from '../core/cycle.ts';
 import { textOf } from '../core/number-text.ts';
 import type { CounterConfig, LedgerRecord } from '../core/record.ts';
 import { type Grant, valuesOf } from '../core/value.ts';
 import { counterErrors } from '../errors.ts';
-import { checkSeries, counterFor, subjectOf } from './access.ts';
+import { type Counters, checkSeries, counterFor, subjectOf } from './access.ts';
 
 /** Largest `count` of one request. */
 export const MAX_COUNT = 1_000;
@@ -15,10 +15,13 @@ export const MAX_COUNT = 1_000;
 /** Matches `return=minimal` in a Prefer header, whose preferences are separated by commas and may have parameters. */
 const MINIMAL = /(?:^|,)\s*return=minimal\s*(?:[,;]|$)/i;
 
+const LENIENT = /(?:^|,)\s*handling=lenient\s*(?:[,;]|$)/i;
+const UUID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/;
+
 export const counterName = Type.String({
   minLength: 1,
   maxLength: 63,
-  description: 'Name of the counter. Defaults to the first configured counter.',
+  description: 'Name of the counter. Defaults to the default counter, which the ledger records.',
 });
 
 export const seriesName = Type.String({
@@ -47,7 +50,7 @@ const nextObject = Type.Object(
   },
   { additionalProperties: false },
 );
-/** A request without a body gets one number from the first counter. */
+/** A request without a body gets one number from the default counter. */
 const nextBody = Type.Unsafe<Type.Static<typeof nextObject> | null>({ ...nextObject, type: ['object', 'null'] });
 
 const nextHeaders = Type.Object({
@@ -55,13 +58,13 @@ const nextHeaders = Type.Object({
     Type.String({
       pattern: KEY_PATTERN,
       description:
-        'A unique key for the request: 1 to 200 printable characters without spaces. A retry with the same key returns the same numbers. Required with Gapless ordering, and otherwise ignored, which the response header sluice-ignored reports.',
+        'A unique key for the request: 1 to 200 printable characters without spaces. A retry with the same key returns the same numbers. Required with Gapless ordering, and otherwise rejected unless the request has `Prefer: handling=lenient`.',
     }),
   ),
   prefer: Type.Optional(
     Type.String({
       description:
-        'Send `return=minimal` (RFC 7240) to receive ranges instead of a list of all numbers, which is smaller for large counts.',
+        'Send `return=minimal` (RFC 7240) to receive ranges instead of a list of all numbers, which is smaller for large counts. Send `handling=lenient` to let a counter that is not Gapless ignore the Idempotency-Key, which the response header sluice-ignored then reports.',
     }),
   ),
 });
@@ -79,9 +82,9 @@ const nextResponse = Type.Object({
     }),
   ),
   ranges: Type.Optional(
-    Type.Array(Type.Object({ first: decimal, count: Type.Integer({ minimum: 1 }) }), {
+    Type.Array(Type.Object({ first: decimal, count: Type.Integer({ minimum: 1 }), cycle: Type.Optional(decimal) }), {
       description:
-        'The issued numbers as ranges: first, first + step, and so on. Replaces values and texts if the request has the header `Prefer: return=minimal`.',
+        'The issued numbers as ranges: first, first + step, and so on. Each lies within one cycle. Replaces values, texts and cycles if the request has the header `Prefer: return=minimal`.',
     }),
   ),
   step: Type.Optional(
@@ -105,6 +108,11 @@ const nextResponse = Type.Object({
         'How many times the counter had wrapped around when it issued value. Present only for a counter that wraps around at its maximum.',
     }),
   ),
+  cycles: Type.Optional(
+    Type.Array(decimal, {
+      description: 'The cycle of each entry of values. Present only for a counter that wraps around at its maximum.',
+    }),
+  ),
   epoch: Type.String({
     description:
       'How many times a replica had acquired the ledger of the counter when the numbers were issued. It never decreases.',
@@ -122,9 +130,11 @@ const nextErrors = [
   ...lookUpErrors,
   serviceErrors.foreignOrigin,
   counterErrors.keyMissing,
+  counterErrors.keyUnsupported,
   counterErrors.keyReused,
   counterErrors.exhausted,
   counterErrors.seriesRetired,
+  counterErrors.seriesUnconfirmed,
   counterErrors.rateLimited,
   counterErrors.overloaded,
   counterErrors.ledgerRegressed,
@@ -153,16 +163,20 @@ export interface NumberRequest {
   /** The subject of the caller's token, or '' if there is no token. */
   readonly subject: string;
   readonly key: string | undefined;
+  /** Whether the client accepts new numbers for a key that it has sent before. */
+  readonly mayIgnoreKey?: boolean;
 }
 
-export interface CounterRoutes {
-  readonly counters: readonly CounterConfig[];
+export interface CounterRoutes extends Counters {
   readonly next: (request: NumberRequest) => Promise<Grant>;
   readonly record: () => LedgerRecord | undefined;
 }
 
 /** Adds `POST /v1/next` and `GET /v1/peek`. Taking a number is a POST, because proxies may retry or cache a GET. */
-export function addCounterRoutes(app: FastifyInstance, { counters, next, record }: CounterRoutes): void {
+export function addCounterRoutes(
+  app: FastifyInstance,
+  { counters, defaultCounter, next, record }: CounterRoutes,
+): void {
   app.post<{ Body: Type.Static<typeof nextBody>; Headers: Type.Static<typeof nextHeaders> }>(
     '/v1/next',
     {
@@ -178,7 +192,7 @@ export function addCounterRoutes(app: FastifyInstance, { counters, next, record 
       // Reject cross-origin browser requests. Otherwise any web page could consume numbers.
       rejectForeignPage(request);
       const { counter: name, series, count } = request.body ?? {};
-      const counter = counterFor(request, counters, name);
+      const counter = counterFor(request, counters, name, defaultCounter);
       // A counter without series has always ignored a query parameter of that name.
       const ofFamily = counter.series && { series };
       rejectConflictingQuery(request.query, { counter: counter.name, count: String(count ?? 1), ...ofFamily });
@@ -189,6 +203,7 @@ export function addCounterRoutes(app: FastifyInstance, { counters, next, record 
         count: count ?? 1,
         subject: subjectOf(request),
         key: request.headers['idempotency-key'],
+        mayIgnoreKey: mayIgnoreKey(request.headers),
       });
       if (stored === undefined && request.headers['idempotency-key'] !== undefined)
         reportIgnored(reply, 'idempotency-key');
@@ -205,16 +220,22 @@ export function addCounterRoutes(app: FastifyInstance, { counters, next, record 
       if (series !== undefined) response.series = series;
       const text = stored ? stored.texts?.[0] : format && textOf(first, format);
       if (text !== undefined) response.text = text;
-      if (cycle !== undefined) response.cycle = String(inCycle(ranges[0]?.first ?? 0n, counter).cycle);
+      if (cycle !== undefined) response.cycle = String(cycled[0]?.cycle);
       if (count === undefined) return response;
       if (MINIMAL.test(request.headers.prefer ?? '')) {
         reply.header('preference-applied', 'return=minimal');
         return {
           ...response,
-          ranges: cycled.map((range) => ({ ...range, first: String(range.first) })),
+          ranges: cycled.map((range) => ({
+            first: String(range.first),
+            count: range.count,
+            ...(cycle && { cycle: String(range.cycle) }),
+          })),
           step: String(step),
         };
       }
+      if (cycle !== undefined)
+        response.cycles = cycled.flatMap((range) => Array<string>(range.count).fill(String(range.cycle)));
       const numbers = valuesOf(cycled, step);
       const texts = stored ? stored.texts : format && numbers.map((number) => textOf(number, format));
       return { ...response, values: numbers.map(String), ...(texts !== undefined && { texts: [...texts] }) };
@@ -232,7 +253,7 @@ export function addCounterRoutes(app: FastifyInstance, { counters, next, record 
       config: { errors: lookUpErrors },
     },
     async (request, reply) => {
-      const counter = counterFor(request, counters, request.query.counter);
+      const counter = counterFor(request, counters, request.query.counter, defaultCounter);
       if (counter.series !== undefined) {
         const message = `Counter ${counter.name} is a family, and each of its series has its own position. Use GET /v1/series.`;
         throw new CodedError(counterErrors.invalidSeries, message);
@@ -251,6 +272,12 @@ export function addCounterRoutes(app: FastifyInstance, { counters, next, record 
       };
     },
   );
+}
+
+function mayIgnoreKey({ prefer, 'idempotency-key': key }: Type.Static<typeof nextHeaders>): boolean {
+  if (prefer === undefined || key === undefined) return false;
+  // The client library of the previous release sends a random key with every request, in exactly this form.
+  return LENIENT.test(prefer) || (prefer === 'return=minimal' && UUID.test(key));
 }
 
 /**

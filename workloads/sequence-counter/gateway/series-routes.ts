@@ -1,12 +1,10 @@
-import { alignUp } from '@sluice/contract';
 import { CodedError, rejectForeignPage, serviceErrors } from '@sluice/kit';
 import type { FastifyInstance } from 'fastify';
 import * as Type from 'typebox';
-import type { CounterConfig } from '../core/record.ts';
 import { counterErrors } from '../errors.ts';
 import type { NumberBook } from '../gapless/register.ts';
 import type { SeriesState } from '../gapless/series.ts';
-import { checkAdministrator, checkListedSeries, checkSeries, counterFor } from './access.ts';
+import { type Counters, checkAdministrator, checkListedSeries, checkSeries, counterFor } from './access.ts';
 import { numberFrom, orUnavailable, pageSize, transactionErrors } from './number-routes.ts';
 import { counterName, decimal, rejectConflictingQuery, seriesCursor, seriesName } from './routes.ts';
 
@@ -31,12 +29,18 @@ const updateBody = Type.Object(
     series: Type.Optional(seriesName),
     next: Type.Optional(nextNumber),
     retired: Type.Optional(isRetired),
+    confirmed: Type.Optional(
+      Type.Boolean({
+        description:
+          'After an advance of the ledger: confirms that the series has lost no numbers. Without series, it confirms all series of the family.',
+      }),
+    ),
   },
   { additionalProperties: false },
 );
 
 /** Adds `GET /v1/series` and `PUT /v1/series`. A gapless counter that is not a family is one series without a name. */
-export function addSeriesRoutes(app: FastifyInstance, counters: readonly CounterConfig[], book: NumberBook): void {
+export function addSeriesRoutes(app: FastifyInstance, { counters, defaultCounter }: Counters, book: NumberBook): void {
   app.get<{ Querystring: Type.Static<typeof listQuery> }>(
     '/v1/series',
     {
@@ -49,12 +53,12 @@ export function addSeriesRoutes(app: FastifyInstance, counters: readonly Counter
     },
     async (request, reply) => {
       const { counter: name, series, after, limit = 100 } = request.query;
-      const counter = counterFor(request, counters, name);
+      const counter = counterFor(request, counters, name, defaultCounter);
       checkListedSeries(request, counter, series);
       reply.header('cache-control', 'no-store');
       if (counter.series !== undefined && series === undefined) {
         const entries = await orUnavailable(book.listSeries(counter.name, after ?? '', limit));
-        return { counter: counter.name, series: entries.map((one) => formatSeries(counter, one.series, one)) };
+        return { counter: counter.name, series: entries.map((one) => formatSeries(one.series, one)) };
       }
       if (after !== undefined) {
         throw new CodedError(
@@ -63,7 +67,7 @@ export function addSeriesRoutes(app: FastifyInstance, counters: readonly Counter
         );
       }
       const state = await book.updateSeries({ kind: 'update', counter: counter.name, series });
-      return { counter: counter.name, series: [formatSeries(counter, series, state)] };
+      return { counter: counter.name, series: [formatSeries(series, state)] };
     },
   );
 
@@ -71,7 +75,7 @@ export function addSeriesRoutes(app: FastifyInstance, counters: readonly Counter
     '/v1/series',
     {
       schema: {
-        summary: 'Raise the next number of a series, or retire or resume it',
+        summary: 'Raise the next number of a series, or confirm, retire or resume it',
         body: updateBody,
         response: { 200: entry },
       },
@@ -80,31 +84,29 @@ export function addSeriesRoutes(app: FastifyInstance, counters: readonly Counter
     },
     async (request) => {
       const { body } = request;
-      const counter = counterFor(request, counters, body.counter);
-      const { series, next, retired } = body;
+      const counter = counterFor(request, counters, body.counter, defaultCounter);
+      const { series, next, retired, confirmed } = body;
       rejectConflictingQuery(request.query, { counter: counter.name, series, next, retired: retired?.toString() });
       checkAdministrator(request, counter);
-      checkSeries(request, counter, series);
+      const confirmsFamily = confirmed === true && (series ?? next ?? retired) === undefined;
+      if (!confirmsFamily) checkSeries(request, counter, series);
       const state = await book.updateSeries({
         kind: 'update',
         counter: counter.name,
         series,
         next: next === undefined ? undefined : numberFrom(next),
         isRetired: retired,
+        isConfirmed: confirmed,
       });
-      return formatSeries(counter, series, state);
+      return formatSeries(series, state);
     },
   );
 }
 
-function formatSeries(
-  { start, step }: CounterConfig,
-  series: string | undefined,
-  state: SeriesState,
-): Type.Static<typeof entry> {
+function formatSeries(series: string | undefined, state: SeriesState): Type.Static<typeof entry> {
   return {
     ...(series !== undefined && { series }),
-    next: String(alignUp(state.next, start, step)),
+    next: String(state.next),
     retired: state.isRetired,
   };
 }

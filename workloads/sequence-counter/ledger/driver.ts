@@ -134,10 +134,9 @@ export class Driver {
 
   private async claim(claim: Claim): Promise<void> {
     const { allocator, clock, log, witness, timeoutMs } = this.options;
-    const calls = allocator.isClaimOptional ? 1 : FLOOR_CALLS;
     const deadline = deadlineSignal(clock, {
       signal: undefined,
-      timeoutMs: timeoutMs * calls,
+      timeoutMs: timeoutMs * FLOOR_CALLS,
       what: "the replicas' Leases",
     });
     try {

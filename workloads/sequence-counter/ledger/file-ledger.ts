@@ -119,6 +119,7 @@ function createLedger(path: string, record: LedgerRecord): void {
       database.exec(SCHEMA);
       database.prepare('INSERT INTO ledger VALUES (1, ?, 0, ?, ?, ?, ?, ?)').run(...columnsOf(randomUUID(), record));
       saveMarks(database, record);
+      saveDefaultCounter(database, record.defaultCounter);
       database.exec('COMMIT');
     } finally {
       database.close();
@@ -163,6 +164,7 @@ function readSnapshot(database: DatabaseSync) {
   if (row === undefined) return undefined;
   const marks = database.prepare('SELECT * FROM mark').all() as unknown as MarkRow[];
   const definitions = readDefinitions(database);
+  const defaultCounter = readDefaultCounter(database);
   const record: LedgerRecord = {
     formatVersion: row.format_version,
     epoch: parseValue(row.epoch),
@@ -176,6 +178,7 @@ function readSnapshot(database: DatabaseSync) {
       ]),
     ),
     ...(definitions !== undefined && { definitions }),
+    ...(defaultCounter !== undefined && { defaultCounter }),
   };
   return { record, version: String(row.version), id: row.id };
 }
@@ -195,6 +198,18 @@ function saveDefinitions(database: DatabaseSync, { definitions }: LedgerRecord):
   for (const definition of definitions) save.run(definition.name, JSON.stringify(definition));
 }
 
+/** The table is optional, so that the previous release can still use the file. */
+export function readDefaultCounter(database: DatabaseSync): string | undefined {
+  const table = database.prepare("SELECT 1 FROM sqlite_schema WHERE name = 'default_counter'").get();
+  return table && database.prepare('SELECT name FROM default_counter').get()?.name?.toString();
+}
+
+export function saveDefaultCounter(database: DatabaseSync, name: string | undefined): void {
+  if (name === undefined || readDefaultCounter(database) !== undefined) return;
+  database.exec('CREATE TABLE default_counter (name TEXT NOT NULL) STRICT');
+  database.prepare('INSERT INTO default_counter VALUES (?)').run(name);
+}
+
 function writeRecord(database: DatabaseSync, record: LedgerRecord, version: number, id: string): string {
   database.exec('BEGIN EXCLUSIVE');
   try {
@@ -208,6 +223,7 @@ function writeRecord(database: DatabaseSync, record: LedgerRecord, version: numb
     if (changes !== 1) throw new LedgerConflict(`the ledger is no longer at version ${version}`);
     saveMarks(database, record);
     saveDefinitions(database, record);
+    saveDefaultCounter(database, record.defaultCounter);
     database.exec('COMMIT');
   } catch (error) {
     if (database.isTransaction) database.exec('ROLLBACK');

@@ -19,6 +19,7 @@ import type { HomeLedger } from './movable-ledger.ts';
 import type { Witness } from './witness.ts';
 
 interface CounterStatus extends KubeObject {
+  spec?: { ordering?: CounterSettings['ordering'] };
   status?: {
     ordering?: CounterSettings['ordering'];
     counters?: { name: string; highWater: string; ledgerUID?: string }[];
@@ -26,8 +27,8 @@ interface CounterStatus extends KubeObject {
 }
 
 /**
- * The SequenceCounter resource. A replica reads only its metadata and status, to detect a ledger that was rolled back
- * or replaced, and to follow a change of ordering.
+ * The SequenceCounter resource. A replica reads it to detect a ledger that was rolled back or replaced,
+ * and to follow a change of ordering.
  */
 const sequenceCounter: Resource<CounterStatus> = {
   group: 'sluice.dev',
@@ -53,11 +54,11 @@ export interface LeaseLedger extends HomeLedger {
   adopt(
     record: LedgerRecord,
     over: LedgerSnapshot,
-    target: { storeKey: string; destination: string },
+    target: { storeKey: string; destination: string; fixedSettings?: string | undefined },
     signal: AbortSignal,
   ): Promise<string>;
-  /** Reads `status.ordering`, the ordering that all replicas were last known to provide. */
-  readOrdering(signal: AbortSignal): Promise<CounterSettings['ordering'] | undefined>;
+  /** Reads `spec.ordering`, and `status.ordering`, which all replicas were last known to provide. */
+  readOrdering(signal: AbortSignal): Promise<Record<'specified' | 'provided', CounterSettings['ordering'] | undefined>>;
 }
 
 const MISSING = 'the ledger is missing';
@@ -138,9 +139,15 @@ export function createLeaseLedger(options: LeaseLedgerOptions): LeaseLedger {
       const lease = await client.get(Lease, key, { signal, timeoutMs });
       if (lease === undefined) return undefined;
       if (isUnverifiedLedger(lease.metadata)) throw new LedgerRefused(UNVERIFIED);
-      const destination = lease.metadata.annotations?.[DESTINATION_KEY] ?? HOME;
-      const storeKey = lease.metadata.annotations?.[originKeys.storeKey] ?? '';
-      return { ...snapshotOf(lease), destination, ...(STORE_KEY_PATTERN.test(storeKey) && { storeKey }) };
+      const { annotations = {} } = lease.metadata;
+      const storeKey = annotations[originKeys.storeKey] ?? '';
+      return {
+        ...snapshotOf(lease),
+        destination: annotations[DESTINATION_KEY] ?? HOME,
+        ...(STORE_KEY_PATTERN.test(storeKey) && { storeKey }),
+        fixedSettings: annotations[originKeys.fixedSettings],
+        hasAdoptedSettings: originKeys.adoptedSettings in annotations,
+      };
     },
     readFloor: async (signal) => {
       if (refusal !== undefined && clock.monotonic() < refusal.until) throw new LedgerRefused(refusal.reason);
@@ -153,10 +160,16 @@ export function createLeaseLedger(options: LeaseLedgerOptions): LeaseLedger {
       return { ...floor, witnessed: highestMarks(...recorded) };
     },
     write,
-    adopt: (record, over, { storeKey, destination }, signal) =>
-      write(record, over, signal, { [originKeys.storeKey]: storeKey, [DESTINATION_KEY]: destination }),
-    readOrdering: async (signal) =>
-      (await client.get(sequenceCounter, { namespace, name }, { signal, timeoutMs }))?.status?.ordering,
+    adopt: (record, over, { storeKey, destination, fixedSettings }, signal) =>
+      write(record, over, signal, {
+        [originKeys.storeKey]: storeKey,
+        [DESTINATION_KEY]: destination,
+        ...(fixedSettings && { [originKeys.fixedSettings]: fixedSettings, [originKeys.adoptedSettings]: 'true' }),
+      }),
+    readOrdering: async (signal) => {
+      const resource = await client.get(sequenceCounter, { namespace, name }, { signal, timeoutMs });
+      return { specified: resource?.spec?.ordering, provided: resource?.status?.ordering };
+    },
     close: async () => undefined,
   };
 }

@@ -15,6 +15,7 @@ export function recordOf(lease: Lease): LedgerRecord {
   const pin = annotations[ledgerKeys.holderPin];
   const moves = annotations[ledgerKeys.moves];
   const successor = annotations[ledgerKeys.successor];
+  const unconfirmed = annotations[ledgerKeys.unconfirmed]?.split(',');
   const marks = new Map<string, CounterMark>();
   for (const [key, text] of Object.entries(annotations)) {
     if (!key.startsWith(HIGH_PREFIX)) continue;
@@ -32,6 +33,7 @@ export function recordOf(lease: Lease): LedgerRecord {
     ...(address !== undefined && pin !== undefined && { endpoint: { address, pin } }),
     ...(moves !== undefined && { moves: Number(parseValue(moves)) }),
     ...(successor !== undefined && { successor }),
+    ...(unconfirmed !== undefined && { unconfirmed }),
   };
 }
 
@@ -40,7 +42,7 @@ export function recordOf(lease: Lease): LedgerRecord {
  * are only informational.
  */
 export function leaseWith(record: LedgerRecord, over: Lease, nowMs: number): Lease {
-  const { holder, epoch, leaseMs, endpoint, moves, successor } = record;
+  const { holder, epoch, leaseMs, endpoint, moves, successor, unconfirmed } = record;
   const before = over.spec ?? {};
   const now = new Date(nowMs).toISOString().replace('Z', '000Z');
   const kept = Object.entries(over.metadata.annotations ?? {}).filter(([key]) => !isOurs(key));
@@ -65,6 +67,7 @@ export function leaseWith(record: LedgerRecord, over: Lease, nowMs: number): Lea
         }),
         ...(moves !== undefined && { [ledgerKeys.moves]: paddedValue(BigInt(moves)) }),
         ...(successor !== undefined && { [ledgerKeys.successor]: successor }),
+        ...(unconfirmed !== undefined && { [ledgerKeys.unconfirmed]: unconfirmed.join() }),
       },
     },
     spec: {

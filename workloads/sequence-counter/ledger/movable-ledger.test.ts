@@ -115,12 +115,15 @@ describe('a ledger that migrates while numbers are issued', () => {
     );
   });
 
-  it('issues numbers from the external store without the API server', async () => {
+  it('Strict: uses no new block of the external store until the API server has recorded it', async () => {
     const simulation = new MigrationSimulation('Strict', 4);
     simulation.destination = PLACE;
     await simulation.clock.advance(6_000);
     simulation.home.isCut = true;
-    for (let second = 0; second < 10; second++) expect(await countIssuedIn(simulation, 1_000)).toBeGreaterThan(10);
+    expect(await countIssuedIn(simulation, 30_000)).toBeGreaterThan(0);
+    expect(await countIssuedIn(simulation, 5_000)).toBe(0);
+    simulation.home.isCut = false;
+    expect(await countIssuedIn(simulation, 10_000)).toBeGreaterThan(10);
   });
 });
 

@@ -26,6 +26,9 @@ export interface HomeSnapshot extends LedgerSnapshot {
   readonly destination: string;
   /** The key of the ledger in the external store, if the Lease records one. */
   readonly storeKey?: string | undefined;
+  /** See `originKeys`. */
+  readonly fixedSettings?: string | undefined;
+  readonly hasAdoptedSettings?: boolean;
 }
 
 export interface MovableLedgerOptions {
@@ -36,6 +39,8 @@ export interface MovableLedgerOptions {
   readonly place: string;
   /** Called before each step of `tend`, which does nothing if it rejects. */
   readonly checkName?: (home: HomeSnapshot, signal: AbortSignal) => Promise<void>;
+  /** Called instead of `checkName` if the Lease cannot be read. */
+  readonly withoutHome?: (signal: AbortSignal) => Promise<void>;
 }
 
 /** The timeout for best-effort calls, which are not worth a long wait. */
@@ -114,8 +119,9 @@ export class MovableLedger implements Ledger {
    * Every replica must call it periodically.
    */
   async tend(signal: AbortSignal): Promise<void> {
-    const found = await this.options.home.read(signal).catch((error: unknown) => {
+    const found = await this.options.home.read(signal).catch(async (error: unknown) => {
       if (error instanceof LedgerRefused) this.lostReason = error.message;
+      else await this.options.withoutHome?.(signal);
       throw error;
     });
     if (found === undefined) return;
@@ -252,6 +258,6 @@ export class MovableLedger implements Ledger {
 }
 
 /** Serializes the fields that the operator depends on. Renewals change the others several times a second. */
-function statusFieldsOf({ epoch, holder, marks, successor }: LedgerRecord): string {
-  return JSON.stringify([String(epoch), holder, successor, marksText(marks)]);
+function statusFieldsOf({ epoch, holder, marks, successor, unconfirmed }: LedgerRecord): string {
+  return JSON.stringify([String(epoch), holder, successor, marksText(marks), unconfirmed]);
 }

@@ -1,4 +1,5 @@
 import { HOME } from '@sluice/contract';
+import { systemClock } from '@sluice/runtime/clock';
 import { createLogger } from '@sluice/runtime/telemetry';
 import { expect, test } from 'vitest';
 import { CLOSED_FORMAT, emptyRecord } from '../core/record.ts';
@@ -26,7 +27,7 @@ test('a late response from before an adoption does not switch back to the key of
   const open = () =>
     ({ read: async () => undefined, make: async () => {}, close: async () => {} }) as unknown as ExternalLedgerStore;
   const log = createLogger('test', 'silent');
-  const ledger = new NamedLedger({ log, lease, open, place, name: 'shop/numbers', key: 'new' });
+  const ledger = new NamedLedger({ clock: systemClock, log, lease, open, place, name: 'shop/numbers', key: 'new' });
   const first = ledger.home.read(never);
   await ledger.home.read(never);
   late.resolve(fresh);

@@ -1,14 +1,17 @@
 import { STORE_KEY_PATTERN } from '@sluice/contract';
-import { unlessAborted } from '@sluice/runtime/kube';
+import type { Clock } from '@sluice/runtime/clock';
+import { deadlineSignal, unlessAborted } from '@sluice/runtime/kube';
 import type { Logger } from '@sluice/runtime/telemetry';
 import { chooseStart, type EarlierLedger, isUnplaced } from '../core/ledger-name.ts';
-import { CLOSED_FORMAT, type LedgerRecord } from '../core/record.ts';
+import { CLOSED_FORMAT } from '../core/record.ts';
 import { LedgerRefused, type LedgerSnapshot } from '../core/regression-check.ts';
 import type { LeaseLedger } from './lease-ledger.ts';
 import { type ExternalLedgerStore, ExternalStoreError, LedgerConflict } from './ledger.ts';
+import { LedgerUse, sideRecord } from './ledger-use.ts';
 import type { HomeLedger, HomeSnapshot } from './movable-ledger.ts';
 
 export interface NamedLedgerOptions {
+  readonly clock: Clock;
   readonly log: Logger;
   readonly lease: LeaseLedger;
   /** Opens the object with this key in the external store. */
@@ -28,6 +31,10 @@ interface FoundLedger {
 /** A name is stored as a closed ledger record whose successor lists the keys. No key contains a colon. */
 const NAME_PREFIX = 'name:';
 const KEYS_PREFIX = 'keys ';
+/** Followed by the key of a ledger. See `LedgerUse`. */
+const USE_PREFIX = 'use:';
+const USE_TIMEOUT_MS = 5_000;
+const OUTDATED = 'Waiting for the operator to restart this replica with the settings of the earlier ledger.';
 
 /**
  * Connects a ledger Lease with the ledger of the same name in an external store, so that a counter continues after its
@@ -42,16 +49,23 @@ export class NamedLedger {
   private current: { readonly key: string; readonly store: ExternalLedgerStore };
   /** The state of the Lease for which the name is known to be recorded. */
   private recordedFor: string | undefined;
+  private use: { readonly key: string; readonly record: LedgerUse } | undefined;
+  /** The last state of the Lease with which this counter was admitted to the store. */
+  private admitted: HomeSnapshot | undefined;
+  /** Whether the configuration of this replica predates the settings that were found with an earlier ledger. */
+  private isOutdated = false;
 
   constructor(options: NamedLedgerOptions) {
     this.options = options;
     this.current = { key: options.key, store: options.open(options.key) };
     this.home = { ...options.lease, read: (signal) => this.readHome(signal) };
     this.away = {
-      read: (signal) => this.current.store.read(signal),
-      make: (record, signal) => this.current.store.make(record, signal),
-      write: (record, over, signal) => this.current.store.write(record, over, signal),
-      close: () => this.current.store.close(),
+      read: async (signal) => this.usableStore().read(signal),
+      make: async (record, signal) => this.usableStore().make(record, signal),
+      write: async (record, over, signal) => this.usableStore().write(record, over, signal),
+      close: async () => {
+        await Promise.all([this.current.store.close(), this.use?.record.close()]);
+      },
     };
   }
 
@@ -59,11 +73,28 @@ export class NamedLedger {
     return this.current.key;
   }
 
+  /** Rejects unless this counter may use the ledger with the current `key`. */
+  async checkUse(): Promise<void> {
+    this.usableStore();
+    if (this.admitted === undefined) await this.readHome(new AbortController().signal);
+  }
+
   /**
-   * Records the name of a ledger that is in use. Rejects with `ExternalStoreError` if the ledger must not be migrated to
-   * the store, because another one has its name. A ledger that is already there keeps working.
+   * Renews the use of the ledger, and records its name. Rejects with `ExternalStoreError` if the ledger must not be
+   * migrated to the store, because another one has its name. A ledger that is already there keeps working.
    */
-  async checkName(home: HomeSnapshot, signal: AbortSignal): Promise<void> {
+  async tend(home: HomeSnapshot, signal: AbortSignal): Promise<void> {
+    if (home.record.successor !== undefined) await this.hold(this.keyOf(home), home, signal);
+    await this.checkName(home, signal);
+  }
+
+  /** Renews the use of the ledger while the API server is unavailable. */
+  async renewUse(signal: AbortSignal): Promise<void> {
+    const { admitted: home, use } = this;
+    if (home?.record.successor !== undefined && use?.record.isHeldFor(home.id)) await this.hold(use.key, home, signal);
+  }
+
+  private async checkName(home: HomeSnapshot, signal: AbortSignal): Promise<void> {
     const { log, name } = this.options;
     if (this.recordedFor === this.stateOf(home)) return;
     const own = this.keyOf(home);
@@ -92,26 +123,70 @@ export class NamedLedger {
     if (home === undefined) return undefined;
     // Responses can overtake each other, and an older one must not switch back to the key from before an adoption.
     if (this.current !== before) return this.readHome(signal);
-    this.useKey(this.keyOf(home));
-    if (!isUnplaced(home.record) || this.recordedFor === this.stateOf(home)) return home;
+    const key = this.keyOf(home);
+    this.isOutdated = home.hasAdoptedSettings === true && key !== this.options.key;
+    if (this.isOutdated) throw new Error(OUTDATED);
+    this.useKey(key);
+    const mayAdopt = isUnplaced(home.record) && this.recordedFor !== this.stateOf(home);
     try {
+      if (!mayAdopt) return await this.admit(home, signal);
       const earlier = await this.findEarlier(home, signal);
       if (earlier === undefined) {
         this.recordedFor = this.stateOf(home);
-        return home;
+        return await this.admit(home, signal);
       }
+      const settings = await this.hold(earlier.key, home, signal, earlier.snapshot?.version ?? '');
+      const fixedSettings = settings === home.fixedSettings ? undefined : settings;
       // The nonce stays empty, so the earlier ledger is raised to the marks of the Lease as in an advance.
       const successor = `${place} ${earlier.snapshot?.id ?? ''}`;
       // The count of migrations continues, or a closed copy in a former store could later count as the newest.
       const moves = Math.max(0, (earlier.snapshot?.record.moves ?? 0) - 1);
       const record = { ...home.record, formatVersion: CLOSED_FORMAT, successor, ...(moves > 0 && { moves }) };
-      await lease.adopt(record, home, { storeKey: earlier.key, destination: place }, signal);
+      await lease.adopt(record, home, { storeKey: earlier.key, destination: place, fixedSettings }, signal);
       log.info({ key: earlier.key }, `Continuing the earlier ledger named ${name}.`);
     } catch (error) {
       // A conflict means that another replica was faster.
       if (!(error instanceof LedgerConflict)) throw error;
     }
     return this.readHome(signal);
+  }
+
+  private async admit(home: HomeSnapshot, signal: AbortSignal): Promise<HomeSnapshot> {
+    const key = this.keyOf(home);
+    if (home.record.successor === undefined) this.use?.record.leave();
+    else if (!this.useOf(key).isHeldFor(home.id)) await this.hold(key, home, signal);
+    this.admitted = home;
+    return home;
+  }
+
+  private async hold(
+    key: string,
+    { id: user, fixedSettings }: HomeSnapshot,
+    signal: AbortSignal,
+    foundVersion?: string,
+  ): Promise<string | undefined> {
+    const { clock, place } = this.options;
+    const limited = deadlineSignal(clock, { signal, timeoutMs: USE_TIMEOUT_MS, what: place });
+    try {
+      const call = this.useOf(key).hold({ user, fixedSettings, foundVersion }, limited.signal);
+      return await unlessAborted(call, limited.signal).catch(rethrowAsStoreError);
+    } finally {
+      limited.dispose();
+    }
+  }
+
+  private useOf(key: string): LedgerUse {
+    if (this.use?.key !== key) {
+      void this.use?.record.close();
+      this.use = { key, record: new LedgerUse(this.options.clock, this.options.open(USE_PREFIX + key)) };
+    }
+    return this.use.record;
+  }
+
+  private usableStore(): ExternalLedgerStore {
+    const obstacle = this.isOutdated ? OUTDATED : this.use?.record.obstacle;
+    if (obstacle !== undefined) throw new ExternalStoreError(obstacle);
+    return this.current.store;
   }
 
   /** Returns the earlier ledger to continue, or takes the name. Rejects with `LedgerRefused` if neither is safe. */
@@ -145,13 +220,12 @@ export class NamedLedger {
       const snapshot = await store.read(signal);
       const keys = snapshot?.record.successor?.slice(KEYS_PREFIX.length).split(' ') ?? [];
       return use(keys, async (next) => {
-        await (snapshot ? store.write(nameRecord(next), snapshot, signal) : store.make(nameRecord(next), signal));
+        const successor = KEYS_PREFIX + next.join(' ');
+        const record = sideRecord({ nonce: successor, successor });
+        await (snapshot ? store.write(record, snapshot, signal) : store.make(record, signal));
       });
     });
-    return unlessAborted(call, signal).catch((error: Error) => {
-      if (error instanceof LedgerConflict || error instanceof LedgerRefused) throw error;
-      throw new ExternalStoreError(error.message, { cause: error });
-    });
+    return unlessAborted(call, signal).catch(rethrowAsStoreError);
   }
 
   private async withStore<T>(key: string, use: (store: ExternalLedgerStore) => Promise<T>): Promise<T> {
@@ -180,9 +254,7 @@ export class NamedLedger {
   }
 }
 
-function nameRecord(keys: readonly string[]): LedgerRecord {
-  const successor = KEYS_PREFIX + keys.join(' ');
-  // A record without any mark counts as damaged.
-  const marks = new Map([['none', { high: 0n }]]);
-  return { formatVersion: CLOSED_FORMAT, epoch: 0n, holder: '', leaseMs: 0, nonce: successor, marks, successor };
+function rethrowAsStoreError(error: Error): never {
+  if (error instanceof LedgerConflict || error instanceof LedgerRefused) throw error;
+  throw new ExternalStoreError(error.message, { cause: error });
 }

@@ -21,6 +21,8 @@ export interface Witness {
   claim(marks: Marks, signal: AbortSignal): Promise<Marks>;
   /** Writes those of `marks` that have increased, and any that an earlier call failed to write. Never rejects. */
   write(marks: Marks, signal: AbortSignal): Promise<void>;
+  /** Whether some marks of an earlier call are not written yet. */
+  readonly isBehind?: boolean;
   /**
    * Reports current problems to the operator and clears resolved ones. Never rejects, because the next call retries.
    */
@@ -127,6 +129,9 @@ export function createWitness({ client, log, namespace, name, pod, timeoutMs }: 
   }
 
   return {
+    get isBehind() {
+      return marksAbove(wanted, written).size > 0;
+    },
     report: async (status, signal) => {
       const text = JSON.stringify(status);
       if (text === lastReport) return;

@@ -1,7 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { alignUp } from '@sluice/contract';
 import { CodedError, UsageError } from '@sluice/kit';
-import { createLogger } from '@sluice/runtime/telemetry';
 import { inCycle } from '../core/cycle.ts';
 import { type CounterConfig, emptyRecord } from '../core/record.ts';
 import type { EmbeddedStore } from '../embedded.ts';
@@ -24,13 +23,11 @@ export interface AdvanceOptions {
   readonly newLedger: boolean;
   readonly manifest?: Manifest | undefined;
   readonly stateDir?: string | false;
-  readonly logLevel?: string;
 }
 
 /** Runs `sluice-counter advance`, and prints where each counter continues. */
 export async function runAdvance(options: AdvanceOptions): Promise<void> {
   const { store, newLedger } = options;
-  const log = createLogger('sequence-counter', options.logLevel ?? 'warn');
   const given = parseTargets(options.targets);
   const counters = options.manifest?.counters ?? parseCounters(given.keys());
   if (counters.length === 0) throw new UsageError('advance needs <counter>=<number> for every counter');
@@ -39,21 +36,24 @@ export async function runAdvance(options: AdvanceOptions): Promise<void> {
     const message = `There is no ledger in ${store.folder}. Check the path, or add --new-ledger to recreate a lost ledger.`;
     throw new CodedError(counterErrors.ledgerUnreadable, message);
   }
-  const copy = openStateDirectory(options.stateDir, process.env, log);
+  const copy = openStateDirectory(options.stateDir, process.env);
   const location = 'folder' in store ? new DataFolder(store.folder, copy) : new DatabaseLocation(store, copy);
   const isCreated = 'folder' in store ? !hasFileLedger(store.folder) : newLedger;
   const earlier = { epoch: 0n, highs: location.earlierMarks() };
   // A new ledger is created with the target numbers already applied, so that no running process can read it with the
   // counters at their start values.
-  const initial = advance(emptyRecord(counters, 0), isCreated ? earlier : noProgress, targets, randomUUID());
+  const families = counters.filter(({ series }) => series !== undefined).map(({ name }) => name);
+  const defaultCounter = location.earlierDefaultCounter();
+  const empty = { ...emptyRecord(counters, 0), ...(defaultCounter !== undefined && { defaultCounter }) };
+  const initial = advance(empty, isCreated ? earlier : noProgress, targets, randomUUID(), families);
   const ledger =
     'folder' in store
       ? openFileLedger(store.folder, counters, initial)
       : await openPostgresLedger({ ...store, counters, initial });
   try {
-    if (!isCreated) await advanceLedger(ledger, copy, earlier, targets);
+    if (!isCreated) await advanceLedger(ledger, copy, earlier, targets, families);
     const { id, record } = await readExisting(ledger);
-    copy.save(id, progressOf(record).highs);
+    copy.save(id, progressOf(record).highs, record.defaultCounter);
     location.remember(id);
   } catch (error) {
     throw error instanceof CodedError ? error : unusableDatabase(error as Error);
@@ -62,7 +62,9 @@ export async function runAdvance(options: AdvanceOptions): Promise<void> {
   }
   for (const counter of counters) {
     if (counter.series !== undefined) {
-      process.stdout.write(`Each series of ${counter.name} continues at its next number.\n`);
+      process.stdout.write(
+        `Each series of ${counter.name} continues once it is set or confirmed with PUT /v1/series.\n`,
+      );
       continue;
     }
     const next = (targets.get(counter.name) ?? 0n) + 1n;
@@ -85,14 +87,20 @@ function beforeNextStep(targets: Numbers, counters: readonly CounterConfig[]): N
 }
 
 /** Repeats the compare-and-swap while running processes change the ledger. */
-async function advanceLedger(ledger: LedgerStore, copy: MarkCopy, earlier: Progress, targets: Numbers): Promise<void> {
+async function advanceLedger(
+  ledger: LedgerStore,
+  copy: MarkCopy,
+  earlier: Progress,
+  targets: Numbers,
+  families: readonly string[],
+): Promise<void> {
   const snapshot = await readExisting(ledger);
   const known = furthest(earlier, { epoch: 0n, highs: copy.load(snapshot.id) });
   try {
-    const record = advance(snapshot.record, known, targets, randomUUID());
+    const record = advance(snapshot.record, known, targets, randomUUID(), families);
     await ledger.write(record, snapshot, new AbortController().signal);
   } catch (error) {
     if (!(error instanceof LedgerConflict)) throw error;
-    await advanceLedger(ledger, copy, earlier, targets);
+    await advanceLedger(ledger, copy, earlier, targets, families);
   }
 }

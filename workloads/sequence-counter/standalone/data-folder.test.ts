@@ -5,7 +5,6 @@ import { expect, onTestFinished, test } from 'vitest';
 import { LINUX_TAG } from '../../../test-harness/tier.ts';
 import { LedgerRefused } from '../core/regression-check.ts';
 import { openFileLedger } from '../ledger/file-ledger.ts';
-import { recordingLog } from '../testing/recording-log.ts';
 import { GuardedAllocator } from './guarded-allocator.ts';
 import { openStateDirectory } from './state-directory.ts';
 
@@ -72,7 +71,7 @@ test('an idle allocator reads the ledger as often as the ledger requires', async
 
 test('the stored record of a folder keeps its name and content, and a damaged one is refused', () => {
   const directory = temporaryFolder();
-  const state = openStateDirectory(directory, {}, recordingLog()[0]);
+  const state = openStateDirectory(directory, {});
   // The name is the SHA-256 hash of "/srv/data".
   const file = join(directory, '96b53e47e3fc7c29db4c5a4c6977decfb1f991e7ab3e5fb333af1714508d1eda.ledger-id');
   writeFileSync(file, '0b9f6c1e-5d0a-4c57-9a43-7e1f2d3c4b5a\n');

@@ -33,6 +33,10 @@ export class DataFolder {
     return highestMarks(...this.ledgerIds.filter((id) => id !== exceptId).map((id) => this.state.load(id)));
   }
 
+  earlierDefaultCounter(): string | undefined {
+    return this.ledgerIds.flatMap((id) => this.state.defaultCounterOf(id) ?? [])[0];
+  }
+
   /**
    * Whether the last start had `--new-ledger` although the ledger existed. The flag is then part of a service definition,
    * and is no request to start over.

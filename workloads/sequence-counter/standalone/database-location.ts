@@ -28,6 +28,11 @@ export class DatabaseLocation {
     return ledgerId === undefined ? new Map() : this.state.load(ledgerId);
   }
 
+  earlierDefaultCounter(): string | undefined {
+    const ledgerId = this.state.ledgerAt(this.location);
+    return ledgerId && this.state.defaultCounterOf(ledgerId);
+  }
+
   /** Throws SLUICE_LEDGER_REGRESSED if a ledger was used here, whose numbers a new one would repeat. */
   rejectIfUsed(): void {
     if (this.earlierMarks().size === 0) return;

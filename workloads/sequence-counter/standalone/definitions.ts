@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { keepsSeriesNames } from '@sluice/contract';
+import { chooseDefaultCounter, keepsSeriesNames } from '@sluice/contract';
 import { CodedError } from '@sluice/kit';
 import { inCycle } from '../core/cycle.ts';
 import { alignedMark, type CounterConfig, type Definition, FORMAT_VERSION, type LedgerRecord } from '../core/record.ts';
@@ -8,22 +8,32 @@ import { LedgerConflict, type LedgerStore, readExisting } from '../ledger/ledger
 
 // No API server compares the manifest of a standalone counter with its previous version, so the ledger records it.
 
-/** Records the definitions of `counters`. Rejects with SLUICE_DEFINITION_CHANGED if a change could repeat numbers. */
+/**
+ * Records the definitions of `counters`, and resolves to the name of the default counter. Rejects with
+ * SLUICE_DEFINITION_CHANGED if a change could repeat numbers.
+ */
 export async function recordDefinitions(
   ledger: LedgerStore,
   counters: readonly CounterConfig[],
   newNonce: () => string,
-): Promise<void> {
+): Promise<string> {
   const snapshot = await readExisting(ledger);
   const { record } = snapshot;
   const definitions = updatedDefinitions(record, counters);
+  const names = counters.map(({ name }) => name);
+  const defined = record.definitions?.map(({ name }) => name) ?? [];
+  const marked = record.nonce === '' ? undefined : [...record.marks.keys(), ...defined];
+  const { defaultCounter = chooseDefaultCounter(names, marked) } = record;
+  const isRecorded = record.defaultCounter !== undefined && isDeepStrictEqual(definitions, record.definitions ?? []);
   // A stopped ledger accepts no change but an advance.
-  if (record.formatVersion !== FORMAT_VERSION || isDeepStrictEqual(definitions, record.definitions ?? [])) return;
+  if (record.formatVersion !== FORMAT_VERSION || isRecorded) return defaultCounter;
   try {
-    await ledger.write({ ...record, definitions, nonce: newNonce() }, snapshot, new AbortController().signal);
+    const recorded = { ...record, definitions, defaultCounter, nonce: newNonce() };
+    await ledger.write(recorded, snapshot, new AbortController().signal);
+    return defaultCounter;
   } catch (error) {
     if (!(error instanceof LedgerConflict)) throw error;
-    await recordDefinitions(ledger, counters, newNonce);
+    return recordDefinitions(ledger, counters, newNonce);
   }
 }
 
@@ -44,6 +54,17 @@ export function updatedDefinitions(record: LedgerRecord, counters: readonly Coun
     if (current !== undefined) definitions.set(counter.name, current);
   }
   return [...definitions.values()];
+}
+
+/** Returns the first of `counters` for which another process has since recorded another cycle. */
+export function findOutdated(
+  { definitions = [] }: LedgerRecord,
+  counters: readonly CounterConfig[],
+): string | undefined {
+  return counters.find((counter) => {
+    const recorded = definitions.find(({ name }) => name === counter.name);
+    return counter.cycle !== undefined && recorded !== undefined && !isDeepStrictEqual(recorded, definitionOf(counter));
+  })?.name;
 }
 
 function definitionOf({ name, start, step, cycle, series }: CounterConfig): Definition | undefined {

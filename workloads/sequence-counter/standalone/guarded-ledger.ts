@@ -97,8 +97,9 @@ export class GuardedLedger implements Ledger {
   private observe(snapshot: LedgerSnapshot): LedgerSnapshot {
     const progress = progressOf(snapshot.record);
     const hasRisen = [...progress.highs].some(([name, high]) => high > (this.known.highs.get(name) ?? 0n));
-    this.known = furthest(this.known, progress);
-    if (hasRisen) this.options.copy.save(snapshot.id, this.known.highs);
+    const known = furthest(this.known, progress);
+    if (hasRisen) this.options.copy.save(snapshot.id, known.highs, snapshot.record.defaultCounter);
+    this.known = known;
     this.reason = stopReason(snapshot.record);
     return snapshot;
   }

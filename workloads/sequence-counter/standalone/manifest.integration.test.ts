@@ -1,4 +1,4 @@
-import { writeFileSync } from 'node:fs';
+import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { startPostgres } from '../../../test-harness/servers/postgres.ts';
@@ -7,7 +7,7 @@ import { rowsOf, urlOf } from '../testing/postgres.ts';
 import { createMachine, type StandaloneProcess } from '../testing/standalone.ts';
 
 async function take({ url }: StandaloneProcess, key: string, body = {}) {
-  const headers = { 'idempotency-key': key, 'content-type': 'application/json' };
+  const headers = { 'idempotency-key': key, prefer: 'handling=lenient', 'content-type': 'application/json' };
   const response = await fetch(`${url}/v1/next`, { method: 'POST', headers, body: JSON.stringify(body) });
   return { ...((await response.json()) as object), ignored: response.headers.get('sluice-ignored') };
 }
@@ -86,4 +86,71 @@ test('a counter that has wrapped around does not start with a range that would r
   await first.end('SIGTERM');
   await expect(startWith(4)).rejects.toThrow(/^SLUICE_DEFINITION_CHANGED: Counter a has cycled with .* max 3/);
   expect(await (await startWith(3)).next()).toBe('3');
+});
+
+test('a batch that crosses the wrap of a cycling counter has the cycle of every number', async () => {
+  const { home, start } = createMachine();
+  writeFileSync(join(home, 'c.yaml'), 'spec: { counters: [{ name: a, max: 2, cycle: true }] }');
+  const counter = await start('--manifest', join(home, 'c.yaml'), '--data', join(home, 'data'));
+  expect(await take(counter, 'k', { count: 5 })).toMatchObject({
+    values: ['1', '2', '1', '2', '1'],
+    cycles: ['0', '0', '1', '1', '2'],
+  });
+});
+
+test('a request without a name keeps its counter when the list changes, and fails once that is removed', async () => {
+  const { home, start } = createMachine();
+  const numbers: string[] = [];
+  for (const names of [['invoices'], ['default', 'invoices'], ['default'], ['credit-notes', 'invoices']]) {
+    const counter = await start('--data', join(home, 'data'), '--counter', ...names);
+    numbers.push(await counter.next());
+    await counter.end('SIGTERM');
+  }
+  expect(numbers).toEqual(['1', '2', expect.stringContaining('The default counter was removed'), '3']);
+});
+
+test('a request without a name keeps its counter when a lost ledger is recreated', async () => {
+  const { home, start, run } = createMachine();
+  const data = join(home, 'data');
+  const first = await start('--data', data, '--counter', 'invoices', 'refunds');
+  expect(await first.next()).toBe('1');
+  await first.end('SIGTERM');
+  rmSync(data, { recursive: true });
+  expect(await run('advance', 'refunds=200', 'invoices=500', '--data', data, '--new-ledger')).toMatchObject({
+    code: 0,
+  });
+  expect(await (await start('--data', data, '--counter', 'refunds', 'invoices')).next()).toBe('501');
+});
+
+test('a counter that is not Gapless refuses an Idempotency-Key, unless the client allows it to be ignored', async () => {
+  const { home, start } = createMachine();
+  const { url } = await start('--data', join(home, 'data'));
+  const send = async (headers: Record<string, string>) =>
+    (await fetch(`${url}/v1/next`, { method: 'POST', headers })).json();
+  for (const key of ['order-4711', crypto.randomUUID()]) {
+    const refused = { status: 400, code: 'SLUICE_KEY_UNSUPPORTED', detail: expect.stringContaining('Gapless') };
+    expect(await send({ 'idempotency-key': key })).toMatchObject(refused);
+  }
+  expect(await send({ 'idempotency-key': 'order-4711', prefer: 'handling=lenient' })).toMatchObject({ value: '1' });
+  // The client library of the previous release sends this for `next()`.
+  expect(await send({ 'idempotency-key': crypto.randomUUID(), prefer: 'return=minimal' })).toMatchObject({
+    value: '2',
+  });
+});
+
+test('a process stops reserving numbers when another one changes the cycle', { tags: LONG_TAG }, async () => {
+  const postgres = await startPostgres();
+  onTestFinished(() => postgres.stop());
+  const { home, start } = createMachine();
+  const startWith = (max: number, ...flags: string[]) => {
+    writeFileSync(
+      join(home, 'c.yaml'),
+      `spec: { ordering: Unique, counters: [{ name: a, max: ${max}, cycle: true }] }`,
+    );
+    return start('--manifest', join(home, 'c.yaml'), '--ledger', urlOf(postgres), ...flags);
+  };
+  const earlier = await startWith(500, '--new-ledger');
+  await startWith(900);
+  expect(await take(earlier, 'k', { count: 1_000 })).toMatchObject({ code: 'SLUICE_NO_NUMBERS' });
+  expect(earlier.output()).toContain('has changed the cycle of counter a');
 });

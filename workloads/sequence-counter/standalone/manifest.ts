@@ -1,5 +1,5 @@
 import { type SequenceCounterEntry, sequenceCounterSpec } from '@sluice/api';
-import { type CounterSettings, FieldError, placeholderProblem } from '@sluice/contract';
+import { type CounterSettings, FieldError, omittedPartProblem, placeholderProblem } from '@sluice/contract';
 import {
   type AuthSection,
   authConfigOf,
@@ -104,7 +104,7 @@ function problemOf(entry: SequenceCounterEntry, ordering: Manifest['ordering']):
   if ((series ?? administrators) !== undefined && ordering !== 'Gapless')
     return 'series and administrators require ordering Gapless';
   if (readers !== undefined && (subjects ?? series) === undefined) return 'readers requires subjects';
-  return placeholderProblem(entry);
+  return placeholderProblem(entry) ?? omittedPartProblem(entry);
 }
 
 /** Throws a UsageError if the command line cannot provide what the manifest specifies. */

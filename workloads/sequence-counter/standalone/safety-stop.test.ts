@@ -85,7 +85,7 @@ test('a process stops even if it cannot record the stop, and records it when it 
     close: async () => undefined,
   };
   const [log, lines] = recordingLog();
-  const ledger = new GuardedLedger({ store, log, copy: openStateDirectory(false, {}, log), newNonce: () => 'n' });
+  const ledger = new GuardedLedger({ store, log, copy: openStateDirectory(false, {}), newNonce: () => 'n' });
   await ledger.read(signal);
   record = recordWith({ a: 101n });
   expect(stopReason((await ledger.read(signal))?.record ?? record)).toContain('from 500 to 100');
@@ -102,8 +102,8 @@ describe('the state directory', () => {
   }
 
   test('keeps the highest marks of all processes, for each ledger', () => {
-    const [path, [log]] = [directory(), recordingLog()];
-    const open = () => openStateDirectory(undefined, { XDG_STATE_HOME: path }, log);
+    const path = directory();
+    const open = () => openStateDirectory(undefined, { XDG_STATE_HOME: path });
     open().save('one', parseTargets(['a=1000,b=5']));
     open().save('one', parseTargets(['a=999,b=10']));
     expect([open().load('one'), open().load('two')]).toEqual([parseTargets(['a=1000,b=10']), new Map()]);
@@ -111,17 +111,15 @@ describe('the state directory', () => {
 
   test('is in the user profile on Windows, which does not set HOME', () => {
     const home = directory();
-    const [log] = recordingLog();
-    openStateDirectory(undefined, { USERPROFILE: home }, log).save('one', parseTargets(['a=5']));
-    expect(openStateDirectory(undefined, { HOME: home }, log).load('one')).toEqual(parseTargets(['a=5']));
+    openStateDirectory(undefined, { USERPROFILE: home }).save('one', parseTargets(['a=5']));
+    expect(openStateDirectory(undefined, { HOME: home }).load('one')).toEqual(parseTargets(['a=5']));
   });
 
-  test('must be usable if the flag names it, and otherwise causes a warning', () => {
+  test('must be usable, also without a flag', () => {
     const file = join(directory(), 'file');
     writeFileSync(file, '');
-    const [log, lines] = recordingLog();
-    expect(() => openStateDirectory(file, {}, log)).toThrow(expect.objectContaining({ code: 'SLUICE_STATE_UNUSABLE' }));
-    expect(openStateDirectory(undefined, { HOME: file }, log).load('one')).toEqual(new Map());
-    expect(lines).toEqual([expect.stringContaining('will not be detected')]);
+    const unusable = expect.objectContaining({ code: 'SLUICE_STATE_UNUSABLE' });
+    expect(() => openStateDirectory(file, {})).toThrow(unusable);
+    expect(() => openStateDirectory(undefined, { HOME: file })).toThrow(unusable);
   });
 });

@@ -2,6 +2,7 @@ import { MAX_VALUE, REVISION_MARGIN, REVISION_MARK } from '@sluice/contract';
 import { CodedError } from '@sluice/kit';
 import { CLOSED_FORMAT, type CounterMark, FORMAT_VERSION, type LedgerRecord, marksOf } from '../core/record.ts';
 import { lostTransactions } from '../core/regression-check.ts';
+import { withWaitingFamilies } from '../core/series-recovery.ts';
 import { highestMarks, larger } from '../core/value.ts';
 import { counterErrors } from '../errors.ts';
 
@@ -76,9 +77,15 @@ function rollbackOf({ epoch, marks }: LedgerRecord, known: Progress): string | u
 /**
  * Returns a ledger record that is not stopped and in which each counter continues after its number in `targets`. Throws
  * SLUICE_ADVANCE_REJECTED if `targets` omits a counter, or if a target is below a number that is reserved according to
- * `record` or `known`.
+ * `record` or `known`. The series of `families`, and of those that the record defines, wait for a confirmation.
  */
-export function advance(record: LedgerRecord, known: Progress, targets: Numbers, nonce: string): LedgerRecord {
+export function advance(
+  record: LedgerRecord,
+  known: Progress,
+  targets: Numbers,
+  nonce: string,
+  families: readonly string[] = [],
+): LedgerRecord {
   if (!isChangeable(record) || (record.holder !== '' && stopReason(record) === undefined)) {
     throw rejected('The ledger belongs to a SequenceCounter resource or to a later release. Advance it there.');
   }
@@ -103,7 +110,9 @@ export function advance(record: LedgerRecord, known: Progress, targets: Numbers,
     if (target > MAX_VALUE) throw rejected(`${name}=${target} is too large. The largest number is ${MAX_VALUE}.`);
     marks.set(name, { high: target + 1n });
   }
-  return { ...record, formatVersion: FORMAT_VERSION, holder: '', epoch: epoch + EPOCH_MARGIN, nonce, marks };
+  const advanced = { ...record, formatVersion: FORMAT_VERSION, holder: '', epoch: epoch + EPOCH_MARGIN, nonce, marks };
+  const recorded = record.definitions?.filter((one) => 'parts' in one).map(({ name }) => name) ?? [];
+  return withWaitingFamilies(advanced, [...new Set([...recorded, ...families])]);
 }
 
 function rejected(message: string): CodedError {

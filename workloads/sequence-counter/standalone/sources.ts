@@ -4,9 +4,11 @@ import type { Logger } from '@sluice/runtime/telemetry';
 import type { CounterConfig } from '../core/record.ts';
 import { createPostgresRegister } from '../gapless/postgres-register.ts';
 import { createGaplessSource } from '../gapless-source.ts';
+import type { Ledger } from '../ledger/ledger.ts';
 import { STANDALONE_TABLE } from '../ledger/postgres-ledger.ts';
 import type { NumberSource, SourceTelemetry } from '../number-source.ts';
 import { createSharedSource } from '../shared-source.ts';
+import { findOutdated } from './definitions.ts';
 import { GuardedAllocator } from './guarded-allocator.ts';
 import type { GuardedLedger } from './guarded-ledger.ts';
 import { guardRegister } from './guarded-register.ts';
@@ -27,7 +29,20 @@ export function blockSource({ log, counters, ledger }: SourceOptions, telemetry:
     { ordering: 'Unique', identity, counters, leaseMs: 0, pool, newNonce: randomUUID },
     ledger,
   );
-  return createSharedSource({ clock, log, allocator, ledger, storeTimeoutMs: 5_000 }, telemetry);
+  const checked: Ledger = {
+    read: async (signal) => {
+      const snapshot = await ledger.read(signal);
+      const outdated = snapshot && ledger.stopReason === undefined && findOutdated(snapshot.record, counters);
+      if (!outdated) return snapshot;
+      throw new Error(
+        `Another process has changed the cycle of counter ${outdated}. Restart this one with its manifest.`,
+      );
+    },
+    readFloor: () => ledger.readFloor(),
+    write: (record, over, signal) => ledger.write(record, over, signal),
+    close: () => ledger.close(),
+  };
+  return createSharedSource({ clock, log, allocator, ledger: checked, storeTimeoutMs: 5_000 }, telemetry);
 }
 
 /** Records each number in PostgreSQL. */

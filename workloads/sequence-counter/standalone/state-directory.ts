@@ -5,31 +5,33 @@ import { DatabaseSync } from 'node:sqlite';
 import { paddedValue } from '@sluice/contract';
 import { CodedError, TokenMarker } from '@sluice/kit';
 import { syncDirectoryBlocking } from '@sluice/kit/sync-directory';
-import type { Logger } from '@sluice/runtime/telemetry';
 import { parseValue } from '../core/value.ts';
 import { counterErrors } from '../errors.ts';
-import { DURABLE_COMMITS } from '../ledger/file-ledger.ts';
+import { DURABLE_COMMITS, readDefaultCounter, saveDefaultCounter } from '../ledger/file-ledger.ts';
 import type { Numbers } from './safety-stop.ts';
 
 /** A copy of the high-water marks outside the ledger, which reveals a restore that happened while no process was running. */
 export interface MarkCopy {
   /** Returns the stored high-water marks of a ledger. Throws SLUICE_STATE_UNUSABLE if they exist but cannot be read. */
   load(ledgerId: string): Numbers;
-  /** Raises the stored marks, and never lowers one. Logs a failure instead of throwing, because the ledger has the marks. */
-  save(ledgerId: string, highs: Numbers): void;
+  /** Raises the stored marks, and never lowers one. Throws SLUICE_STATE_UNUSABLE if it cannot. */
+  save(ledgerId: string, highs: Numbers, defaultCounter?: string): void;
 }
 
-/** The ID of the ledger that was last used at each location: the absolute path of a `--data` folder, or a database. */
+/**
+ * The ID of the ledger that was last used at each location: the absolute path of a `--data` folder, or a database. A
+ * failed write throws SLUICE_STATE_UNUSABLE.
+ */
 interface LocationIndex {
   /** Returns undefined if no ledger was recorded. Throws SLUICE_STATE_UNUSABLE if the record cannot be read. */
   ledgerAt(location: string): string | undefined;
-  /** Logs a failure instead of throwing. */
+  /** Returns the default counter that was saved with the marks of a ledger. */
+  defaultCounterOf(ledgerId: string): string | undefined;
   saveLedgerAt(location: string, ledgerId: string): void;
   /** The record that the ledger at this location has required tokens. Undefined without a state directory. */
   tokenMarkerAt(location: string): TokenMarker | undefined;
   /** Whether the last start in the folder had `--new-ledger` although the ledger existed. */
   hasLeftoverFlag(folder: string): boolean;
-  /** Logs a failure instead of throwing. */
   saveLeftoverFlag(folder: string, isLeftover: boolean): void;
 }
 
@@ -48,6 +50,7 @@ const noCopy: StateDirectory = {
   load: () => new Map(),
   save: () => undefined,
   ledgerAt: () => undefined,
+  defaultCounterOf: () => undefined,
   saveLedgerAt: () => undefined,
   tokenMarkerAt: () => undefined,
   hasLeftoverFlag: () => false,
@@ -56,26 +59,23 @@ const noCopy: StateDirectory = {
 
 /**
  * Opens the directory that `--state-dir` names, or none for `--no-state-dir`. Throws SLUICE_STATE_UNUSABLE if it is not
- * writable. Without either flag, uses the user's state directory and only logs that problem.
+ * writable. Without either flag, uses the user's state directory.
  */
-export function openStateDirectory(
-  flag: string | false | undefined,
-  env: NodeJS.ProcessEnv,
-  log: Logger,
-): StateDirectory {
+export function openStateDirectory(flag: string | false | undefined, env: NodeJS.ProcessEnv): StateDirectory {
   if (flag === false) return noCopy;
   try {
     const directory = flag ?? defaultDirectory(env);
     mkdirSync(directory, { recursive: true });
     accessSync(directory, constants.R_OK | constants.W_OK | constants.X_OK);
-    return { ...copyIn(directory, log), ...indexIn(directory, log) };
+    return { ...copyIn(directory), ...indexIn(directory) };
   } catch (cause) {
-    const problem = `The state directory cannot be used: ${(cause as Error).message}.`;
-    const remedy = 'Set --state-dir to a writable directory, or use --no-state-dir.';
-    if (flag !== undefined) throw new CodedError(counterErrors.stateUnusable, `${problem} ${remedy}`, { cause });
-    log.warn(`${problem} A restore of the ledger while this process is down will not be detected. ${remedy}`);
-    return noCopy;
+    throw unusable(cause);
   }
+}
+
+function unusable(cause: unknown): CodedError {
+  const message = `The state directory cannot be used: ${(cause as Error).message}. Without it, a restored or deleted ledger would repeat numbers. Set --state-dir to a writable directory, or accept that with --no-state-dir.`;
+  return new CodedError(counterErrors.stateUnusable, message, { cause });
 }
 
 /** Windows has USERPROFILE instead of HOME. */
@@ -86,7 +86,7 @@ function defaultDirectory({ XDG_STATE_HOME = '', USERPROFILE = '', HOME = USERPR
 }
 
 /** Files are named after the ledger's ID, which a backup keeps even if it is restored to another server or path. */
-function copyIn(directory: string, log: Logger): MarkCopy {
+function copyIn(directory: string): MarkCopy & Pick<LocationIndex, 'defaultCounterOf'> {
   const pathOf = (ledgerId: string): string => join(directory, `${encodeURIComponent(ledgerId)}.sqlite`);
   return {
     load(ledgerId) {
@@ -98,14 +98,14 @@ function copyIn(directory: string, log: Logger): MarkCopy {
         throw new CodedError(counterErrors.stateUnusable, message, { cause });
       }
     },
-    save(ledgerId, highs) {
-      const path = pathOf(ledgerId);
+    save(ledgerId, highs, defaultCounter) {
       try {
-        withDatabase(path, (database) => raiseMarks(database, highs));
-      } catch (error) {
-        log.warn({ err: error }, `Cannot write ${path}. A restore of the ledger may not be detected.`);
+        withDatabase(pathOf(ledgerId), (database) => raiseMarks(database, highs, defaultCounter));
+      } catch (cause) {
+        throw unusable(cause);
       }
     },
+    defaultCounterOf: (ledgerId) => withDatabase(pathOf(ledgerId), readDefaultCounter),
   };
 }
 
@@ -113,7 +113,7 @@ function copyIn(directory: string, log: Logger): MarkCopy {
  * The files of a location are named after its SHA-256 hash. One contains only the ledger's UUID, and empty ones mark
  * a leftover `--new-ledger` and the use of tokens.
  */
-function indexIn(directory: string, log: Logger): LocationIndex {
+function indexIn(directory: string): Omit<LocationIndex, 'defaultCounterOf'> {
   const pathOf = (location: string, extension: 'ledger-id' | 'new-ledger' | 'tokens-required'): string =>
     join(directory, `${createHash('sha256').update(location).digest('hex')}.${extension}`);
   return {
@@ -137,8 +137,8 @@ function indexIn(directory: string, log: Logger): LocationIndex {
         writeFileSync(draft, `${ledgerId}\n`, { flush: true });
         renameSync(draft, path);
         syncDirectoryBlocking(directory);
-      } catch (error) {
-        log.warn({ err: error }, `Cannot write ${path}. The loss of ${location} may not be detected.`);
+      } catch (cause) {
+        throw unusable(cause);
       }
     },
     tokenMarkerAt: (location) => new TokenMarker(pathOf(location, 'tokens-required')),
@@ -148,8 +148,8 @@ function indexIn(directory: string, log: Logger): LocationIndex {
       try {
         if (isLeftover) writeFileSync(path, '', { flush: true });
         else rmSync(path, { force: true });
-      } catch (error) {
-        log.warn({ err: error }, `Cannot update ${path}, which records whether the last start had --new-ledger.`);
+      } catch (cause) {
+        throw unusable(cause);
       }
     },
   };
@@ -177,7 +177,7 @@ function readMarks(database: DatabaseSync): Numbers {
   return new Map(rows.map(({ name, high }) => [String(name), parseValue(String(high))]));
 }
 
-function raiseMarks(database: DatabaseSync, highs: Numbers): void {
+function raiseMarks(database: DatabaseSync, highs: Numbers, defaultCounter: string | undefined): void {
   database.exec(`${DURABLE_COMMITS} BEGIN IMMEDIATE`);
   if (formatOf(database) === 0) {
     database.exec(
@@ -189,5 +189,6 @@ function raiseMarks(database: DatabaseSync, highs: Numbers): void {
     'INSERT INTO mark VALUES (?, ?) ON CONFLICT DO UPDATE SET high = max(high, excluded.high)',
   );
   for (const [name, high] of highs) raise.run(name, paddedValue(high));
+  saveDefaultCounter(database, defaultCounter);
   database.exec('COMMIT');
 }

@@ -7,7 +7,6 @@ import type { Timeline } from './timeline.ts';
 /** The store that holds the ledger in `simulate`, with the faults that it suffers. */
 export class FaultyStore {
   /** Whether the store has lost a write that it had acknowledged. */
-  hasLostWrites = false;
   private readonly timeline: Timeline;
   private readonly lags: boolean;
   private readonly store = new SimulatedStore();
@@ -62,7 +61,6 @@ export class FaultyStore {
 
   private loseWrites(backup: LedgerSnapshot | undefined): void {
     this.store.restore(backup);
-    this.hasLostWrites = true;
     this.restoredAt = this.timeline.now();
   }
 }

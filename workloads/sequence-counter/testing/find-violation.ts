@@ -3,9 +3,7 @@ import { countDuplicates, findInversions } from './load/checkers.ts';
 import type { SimulatedResponse } from './simulation.ts';
 
 /** Returns a description of the first guarantee that the history violates, or undefined if it is valid. */
-export function findViolation(responses: readonly SimulatedResponse[], ordering: Ordering): string | undefined {
-  // The manual's one exception: a `Strict` holder issues numbers without the API server, and the store loses them.
-  const answers = ordering === 'Strict' ? responses.filter(({ mayBeLost }) => mayBeLost?.() !== true) : responses;
+export function findViolation(answers: readonly SimulatedResponse[], ordering: Ordering): string | undefined {
   if (countDuplicates(answers) > 0) return 'a number was issued twice';
   const pairs = answers.flatMap(({ received }) => (received ? [`${received.cycle} ${received.value}`] : []));
   if (new Set(pairs).size < pairs.length) return 'a number was issued twice in one cycle';

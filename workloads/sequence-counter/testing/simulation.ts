@@ -3,8 +3,8 @@ import type { Claim } from '../core/claim.ts';
 import { type CycledNumber, inCycle } from '../core/cycle.ts';
 import type { Instant } from '../core/lease-clock.ts';
 import type { PoolLimits } from '../core/pool.ts';
-import { type CounterConfig, emptyRecord, endOf } from '../core/record.ts';
-import { highestMarks, type Range, valuesOf } from '../core/value.ts';
+import { type CounterConfig, emptyRecord } from '../core/record.ts';
+import { highestMarks, valuesOf } from '../core/value.ts';
 import { FaultyStore, ReplicaLeases } from './faulty-stores.ts';
 import { createTimeline, type Timeline } from './timeline.ts';
 
@@ -67,8 +67,6 @@ export interface SimulatedResponse {
   readonly by: string;
   /** Whether the store lost writes within the last lease duration. A holder may still rely on a lost renewal. */
   readonly afterLostRenewal?: boolean;
-  /** Whether the number is from a block whose claim failed, and the store lost writes at any time. */
-  readonly mayBeLost?: () => boolean;
 }
 
 const LEASE_MS = 2_000;
@@ -168,8 +166,6 @@ class Process {
   private pending: Pending[] = [];
   private cut: { readonly what: 'request' | 'reply'; readonly until: number } | undefined;
   private apiCutUntil = 0;
-  /** The blocks that were used although their claim failed. */
-  private readonly unclaimed: Range[] = [];
   onReleased: () => void = () => undefined;
 
   constructor(
@@ -299,10 +295,8 @@ class Process {
       const answer = (): void => {
         const end = this.timeline.now() + this.latency();
         for (const value of valuesOf(taken.ranges, step)) {
-          const isUnclaimed = this.unclaimed.some((block) => value >= block.first && value < endOf(block, step));
-          const mayBeLost = (): boolean => isUnclaimed && this.store.hasLostWrites;
           const received = inCycle(value, counter);
-          answers.push({ value, received, epoch: taken.epoch, start, end, by, afterLostRenewal, mayBeLost });
+          answers.push({ value, received, epoch: taken.epoch, start, end, by, afterLostRenewal });
         }
       };
       if (taken.batch === undefined) answer();
@@ -387,14 +381,10 @@ class Process {
     const step = (action: () => void): void => {
       const fate = this.options.flawless === true ? 1 : random();
       const fails = fate < 0.01 || now() < this.apiCutUntil;
-      const fail = (): void => {
-        if (allocator.isClaimOptional) this.unclaimed.push(...claim.blocks.values());
-        allocator.claimFailed(claim, this.now());
-      };
       after(fate < 0.05 ? random() * TIMEOUT_MS : this.latency(), () =>
         this.deliver(() => {
           if (this.allocator !== allocator) return;
-          if (fails) fail();
+          if (fails) allocator.claimFailed(claim, this.now());
           else action();
           this.drive();
         }),

@@ -163,7 +163,7 @@ async function takeOne(
     const headers = {
       'content-type': 'application/json',
       ...(token !== undefined && { authorization: `Bearer ${token}` }),
-      ...(key !== undefined && { 'idempotency-key': key }),
+      ...(key !== undefined && { 'idempotency-key': key, prefer: 'handling=lenient' }),
     };
     const body = JSON.stringify(counter === undefined ? {} : { counter });
     result = await post(url, headers, body, agents);

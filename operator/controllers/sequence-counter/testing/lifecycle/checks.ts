@@ -21,7 +21,7 @@ const LEASE_MS = 3_000;
 
 /** Returns a message for the first promise about responses that the history breaks. */
 export function findViolation(history: History): string | undefined {
-  for (const check of [duplicate, outOfRange, changedRetry, disorder, earlyExhaustion]) {
+  for (const check of [duplicate, changedDefault, outOfRange, changedRetry, disorder, earlyExhaustion]) {
     const violation = check(history);
     if (violation !== undefined) return violation;
   }
@@ -43,8 +43,16 @@ function duplicate({ responses }: History): string | undefined {
   return undefined;
 }
 
+/** A client that names no counter would get its numbers again from another one. */
+function changedDefault({ responses }: History): string | undefined {
+  const changed = responses.find(({ defaultCounter }) => defaultCounter !== responses[0]?.defaultCounter);
+  return changed && `The default counter changed to ${changed.defaultCounter}: ${show(changed)}.`;
+}
+
 function outOfRange({ responses }: History): string | undefined {
-  const wrong = firstResponses(responses).find(({ numbers, count, configs }) => {
+  const wrong = firstResponses(responses).find(({ numbers, count, configs, series }) => {
+    // A series keeps the start with which it began.
+    if (series !== undefined) return numbers.length !== count;
     const isInSequence = (number: bigint): boolean =>
       configs.some(({ start, step, max = MAX_VALUE }) => number <= max && alignUp(number, start, step) === number);
     return numbers.length !== count || !numbers.every(isInSequence);

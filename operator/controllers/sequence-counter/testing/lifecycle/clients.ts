@@ -26,6 +26,8 @@ export interface Response extends Request {
   /** The settings of all running replicas, any of which may be the holder. */
   readonly configs: readonly CounterConfig[];
   readonly replica: string;
+  /** The counter from which that replica serves requests without a name. */
+  readonly defaultCounter: string | undefined;
   readonly isFromUnique: boolean;
   /** The weakest ordering among the running replicas when the request was sent or answered. */
   readonly ordering: 'Unique' | 'Strict' | 'Confirmed';
@@ -50,6 +52,7 @@ export class Clients {
   private readonly world: World;
   private readonly firstSentAt = new Map<string, number>();
   private isStopped = false;
+  private isAbandoned = false;
   private running = 0;
 
   constructor(world: World) {
@@ -65,6 +68,12 @@ export class Clients {
   async stop(): Promise<void> {
     this.isStopped = true;
     await this.world.runUntil('the last requests', () => this.running === 0);
+  }
+
+  /** Ends the clients without waiting for their responses. */
+  abandon(): void {
+    this.isAbandoned = true;
+    this.isStopped = true;
   }
 
   newRequest(target: SeriesKey, count = 1): Request {
@@ -86,7 +95,7 @@ export class Clients {
       if (replica === undefined) throw new Error('connect ECONNREFUSED');
       if (config === undefined) throw new CodedError(counterErrors.unknownCounter);
       const { ranges, epoch, stored } = await replica.serve((source) =>
-        source.next({ ...request, subject: ANONYMOUS }),
+        source.next({ ...request, subject: ANONYMOUS, mayIgnoreKey: true }),
       );
       orderings.push(...this.runningOrderings());
       const ordering = (['Unique', 'Strict'] as const).find((one) => orderings.includes(one)) ?? 'Confirmed';
@@ -95,6 +104,7 @@ export class Clients {
         config,
         configs: configs(),
         replica: replica.name,
+        defaultCounter: replica.config.defaultCounter ?? replica.config.counters[0]?.name,
         isFromUnique: replica.config.ordering === 'Unique',
         ordering,
       } as const;
@@ -177,7 +187,7 @@ export class Clients {
   }
 
   private async sendUntilFinal(request: Request): Promise<void> {
-    for (;;) {
+    while (!this.isAbandoned) {
       const outcome = await this.send(request);
       if (!('code' in outcome) || finalCodes.includes(outcome.code)) return;
       await pause(this.world.clock, RETRY_MS);

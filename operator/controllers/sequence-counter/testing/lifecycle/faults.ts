@@ -1,24 +1,22 @@
 import { keyOf, Pod } from '@sluice/runtime';
 import { type Backup, type Database, emptyBackup } from './database.ts';
-import type { Simulation } from './simulation.ts';
+import { Simulation } from './simulation.ts';
 
-/** The time that replicas need to record their marks in the API server, with a margin for a restart. */
-const WITNESS_MS = 6_000;
-/** The time that a running `Gapless` replica needs for that. */
+/** The time that a running `Gapless` replica needs to record its marks in the API server. */
 const RECORD_MS = 1_000;
+/** The time that its successor needs for that after a crash. */
+const RESTART_MS = 6_000;
 
 /**
- * The faults of a random schedule. They avoid the combinations in which a number can be issued twice:
- *
- * - `Strict` and `Gapless`: a store loses writes around an outage of the API server.
- * - `Gapless`: a store loses writes around the time that a replica is killed, or just before its Lease is deleted.
+ * The faults of a random schedule. They avoid the one combination in which a number can be issued twice: a store loses
+ * the writes of a `Gapless` replica that is killed, or whose Lease is deleted, before it has recorded them there.
  */
 export class Faults {
   private readonly simulation: Simulation;
   private readonly dumps = new Map<Database, Backup>();
-  /** Until this time, the API server may lack marks that a store must not lose. */
-  private unwitnessedUntil = 0;
-  private lastLossAt = Number.NEGATIVE_INFINITY;
+  /** Whether a killed replica may have taken marks with it, which reach the API server only through the store. */
+  private hasUnrecordedKill = false;
+  private hasUnrecordedLoss = false;
 
   constructor(simulation: Simulation) {
     this.simulation = simulation;
@@ -42,7 +40,6 @@ export class Faults {
   async stopApiServer(): Promise<void> {
     const { world } = this.simulation;
     const ms = 500 + world.random() * 10_000;
-    if (this.runs('Strict') || this.runs('Gapless')) await this.leaveUnwitnessed(ms);
     world.note(`the API server is down for ${Math.round(ms)} ms`);
     world.stopApiServer(ms);
   }
@@ -52,8 +49,6 @@ export class Faults {
     const database = this.store();
     if (database === undefined) return;
     const ms = 500 + world.random() * 12_000;
-    // The marks of a killed replica reach the API server only through the store.
-    if (world.now < this.unwitnessedUntil) this.unwitnessedUntil += ms;
     database.state = 'down';
     world.clock.setTimer(ms, () => {
       if (database.state === 'down') database.state = 'up';
@@ -105,27 +100,44 @@ export class Faults {
 
   async deleteCounter(): Promise<void> {
     const { world, kubectl } = this.simulation;
-    if (this.runs('Gapless')) await world.clock.advance(Math.max(0, this.lastLossAt + RECORD_MS - world.now));
+    await this.awaitRecords();
     await kubectl.deleteCounter(world.pick(['Background', 'Foreground'] as const));
     await world.clock.advance(world.random() * 3_000);
     await kubectl.apply();
   }
 
   async deleteNamespace(): Promise<void> {
-    const { world, kubectl } = this.simulation;
-    if (this.runs('Gapless')) await world.clock.advance(Math.max(0, this.lastLossAt + RECORD_MS - world.now));
+    const { kubectl } = this.simulation;
+    await this.awaitRecords();
     await kubectl.recreateNamespace();
     await kubectl.apply();
   }
 
+  /** Applies the same manifest in another cluster, which must get no number while this one suffers a fault. */
+  async runStaging(): Promise<void> {
+    const { world, kubectl, user } = this.simulation;
+    await user.recover();
+    if (kubectl.manifest.store === 'lease') return;
+    const staging = new Simulation(world.secondCluster(), kubectl.manifest);
+    await staging.kubectl.apply();
+    staging.startTraffic(1);
+    await world.clock.advance(world.random() * 5_000);
+    await this[world.pick(['killAllReplicas', 'deletePod', 'stopApiServer', 'stopStore', 'failOver'] as const)]();
+    await world.clock.advance(20_000);
+    staging.clients.abandon();
+    await staging.world.close();
+    if (staging.clients.responses.length > 0) throw new Error('A second cluster took numbers from the ledger.');
+  }
+
   private async kill(count: number): Promise<void> {
     const { world } = this.simulation;
-    if (this.runs('Gapless')) await this.leaveUnwitnessed(0);
+    await this.awaitRecords();
     const { replicas } = world.kubelet;
     for (const replica of count === 1 && replicas.length > 0 ? [world.pick(replicas)] : replicas) {
       world.note(`${replica.name} is killed`);
       replica.kill();
     }
+    this.hasUnrecordedKill ||= this.runs('Gapless');
   }
 
   private runs(ordering: string): boolean {
@@ -134,23 +146,30 @@ export class Faults {
     return isRunning || kubectl.manifest.ordering === ordering;
   }
 
-  /** Prepares a fault that keeps marks from the API server for `ms`. */
-  private async leaveUnwitnessed(ms: number): Promise<void> {
+  /** After a store has lost writes, lets running `Gapless` replicas record what they know. */
+  private async awaitRecords(): Promise<void> {
     const { world } = this.simulation;
-    await world.clock.advance(Math.max(0, this.lastLossAt + 2_000 - world.now));
-    const isStoreDown = [...world.databases.values()].some(({ state }) => state === 'down');
-    const until = world.now + ms + WITNESS_MS + (isStoreDown ? 12_500 : 0);
-    this.unwitnessedUntil = Math.max(this.unwitnessedUntil, until);
+    if (!this.runs('Gapless') || !this.hasUnrecordedLoss) return;
+    await world.runUntil('the API server', () => !world.isApiServerDown);
+    await world.clock.advance(RECORD_MS);
+    this.hasUnrecordedLoss = false;
   }
 
   private async storeThatMayLoseWrites(): Promise<Database | undefined> {
     const { world } = this.simulation;
-    await world.clock.advance(Math.max(0, this.unwitnessedUntil - world.now));
+    if (this.hasUnrecordedKill) {
+      await world.runUntil(
+        'the API server and the store',
+        () => !world.isApiServerDown && this.store()?.state !== 'down',
+      );
+      await world.clock.advance(RESTART_MS);
+      this.hasUnrecordedKill = false;
+    }
     return this.store();
   }
 
   private restore(database: Database, backup: Backup): void {
-    this.lastLossAt = this.simulation.world.now;
+    this.hasUnrecordedLoss = true;
     this.simulation.restore(database, backup);
   }
 

@@ -27,7 +27,7 @@ const TENANTS = ['acme', 'globex'];
 
 export function specOf({ store, ledgerName, ...manifest }: Manifest): object {
   const named = ledgerName === undefined ? {} : { ledgerName };
-  return { ...manifest, version: '1.0.0', auth: { allowAnonymous: true }, store: { ...storeSpec(store), ...named } };
+  return { ...manifest, auth: { allowAnonymous: true }, store: { ...storeSpec(store), ...named } };
 }
 
 function storeSpec(secretName: StoreName): object {

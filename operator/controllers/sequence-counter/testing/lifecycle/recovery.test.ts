@@ -222,11 +222,15 @@ describe('one apply changes Strict on Redis to Gapless on PostgreSQL', () => {
     const scenario = await startScenario({ ordering: 'Strict', store: 'redis', replicas: 1 });
     const { world, kubectl } = scenario;
     const acme = { counter: tenants.name, series: 'acme' };
+    // The outage keeps the migration from ending before the request.
+    world.database('redis').state = 'down';
     await kubectl.apply({ ordering: 'Gapless', store: 'postgres', counters: [invoices, tenants] });
-    await world.runUntil('a migrating replica', () =>
-      world.kubelet.replicas.some(({ isReady, config }) => isReady && config.ordering === 'Confirmed'),
-    );
-    expect(await scenario.take(1, acme)).toEqual(['SLUICE_NO_NUMBERS']);
+    const findMigrating = () => world.kubelet.replicas.find(({ config }) => config.ordering === 'Confirmed');
+    await world.runUntil('a migrating replica', () => findMigrating() !== undefined);
+    await scenario.wait(0.1);
+    const response = findMigrating()?.serve((source) => source.next({ ...acme, count: 1, subject: '', key: 'a' }));
+    await expect(response).rejects.toMatchObject({ code: 'SLUICE_NO_NUMBERS' });
+    world.database('redis').state = 'up';
     await scenario.wait(30);
     expect(await scenario.take(1, acme)).toEqual([1]);
   });

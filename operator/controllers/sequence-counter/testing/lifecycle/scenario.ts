@@ -30,6 +30,14 @@ export class Scenario extends Simulation {
     await this.wait(10);
   }
 
+  /** Applies the same manifest in a second cluster with the same stores. */
+  async startStaging(): Promise<Scenario> {
+    const staging = new Scenario(this.world.secondCluster(), this.kubectl.manifest);
+    onTestFinished(() => staging.world.close());
+    await staging.kubectl.apply();
+    return staging;
+  }
+
   /** Calls `issue`, and then fails over to a PostgreSQL standby that lacks its writes. */
   async loseWritesOf(issue: () => Promise<unknown>, waitSeconds = 10): Promise<void> {
     const database = this.world.database('postgres');

@@ -33,9 +33,10 @@ const faultNames: readonly (keyof Faults)[] = [
   'loseStore',
   'deleteCounter',
   'deleteNamespace',
+  'runStaging',
 ];
 
-const gracefulSteps = ['deletePod', 'prefix', 'max', 'replicas', 'store', 'gapless'];
+const gracefulSteps = ['deletePod', 'prefix', 'reorder', 'max', 'replicas', 'store', 'gapless'];
 
 /** Runs the random life of a counter that `seed` determines. `print` receives a trace. */
 export async function runSchedule(seed: number, print?: (line: string) => void): Promise<Outcome> {
@@ -61,6 +62,7 @@ async function play(simulation: Simulation, steps: string[]): Promise<void> {
   const { world, kubectl, user, clients } = simulation;
   const faults = new Faults(simulation);
   const first = kubectl.manifest;
+  user.forgetfulness = 0.5;
   await kubectl.apply(first);
   simulation.startTraffic(3);
   await world.clock.advance(2_000 + world.random() * 8_000);

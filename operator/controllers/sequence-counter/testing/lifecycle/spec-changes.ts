@@ -26,7 +26,7 @@ export function randomManifest(world: World): Manifest {
     ordering,
     store: isGapless ? 'postgres' : world.pick(['lease', 'postgres', 'redis'] as const),
     replicas: world.pick([1, 2, 2, 3]),
-    counters: world.pick([[invoices], [invoices, tickets], ...withFamily]),
+    counters: world.pick([[invoices], [invoices, tickets], [tickets, invoices], ...withFamily]),
   };
 }
 
@@ -50,9 +50,10 @@ export const specChanges: Readonly<Record<string, SpecChange>> = {
     const others = counters.filter(({ name }) => name !== tickets.name);
     return {
       counters:
-        others.length < counters.length ? others : [...counters, { ...tickets, start: world.pick([0, 1, 300]) }],
+        others.length < counters.length ? others : [{ ...tickets, start: world.pick([0, 1, 300]) }, ...counters],
     };
   },
+  reorder: ({ counters }) => ({ counters: counters.toReversed() }),
   replicas: (_, world) => ({ replicas: world.pick([1, 2, 3]) }),
   store: ({ ordering }, world) =>
     ordering === 'Gapless' ? {} : { store: world.pick(['lease', ...externalStores] as const) },

@@ -22,6 +22,8 @@ export class User {
   readonly remedies: string[] = [];
   /** For each counter, the numbers to which it was advanced. */
   readonly advances: { readonly counter: string; readonly last: bigint }[] = [];
+  /** The chance that the user advances the ledger without raising the series first. */
+  forgetfulness = 0;
   /** For each counter, the smallest advance that a message has asked for. */
   private readonly demanded = new Map<string, bigint>();
   private readonly world: World;
@@ -57,7 +59,8 @@ export class User {
       if (problem === '' && shownMs >= stableMs) {
         const refusal = await this.probe();
         if (refusal === undefined && this.readProblem() === '') return;
-        if (refusal === counterErrors.exhausted.code) shownAt = world.now;
+        if (refusal === counterErrors.exhausted.code || refusal === counterErrors.seriesUnconfirmed.code)
+          shownAt = world.now;
         else if (refusal !== undefined && shownMs > SETTLING_MS && this.readProblem() === '')
           throw new Error(`The counter is Ready, but a request fails with ${refusal}.`);
       } else if (problem !== '' && world.now >= actAt && (await this.follow(problem))) actAt = world.now + PATIENCE_MS;
@@ -86,6 +89,7 @@ export class User {
       const outcome = await world.complete(clients.send(clients.newRequest(target)));
       if (!('code' in outcome)) continue;
       if (outcome.code === counterErrors.exhausted.code) await this.raiseMax();
+      if (outcome.code === counterErrors.seriesUnconfirmed.code) await this.confirmSeries(target.counter);
       return outcome.code;
     }
     return undefined;
@@ -103,6 +107,8 @@ export class User {
     if (message.includes(ADVANCE_KEY)) return this.advance(message);
     if (message.includes('Raise spec.counters[].max')) await this.raiseMax();
     else if (message.includes('Set spec.store.ledgerName to a new name')) {
+      // Replicas that are being replaced still report the earlier name.
+      if (message.startsWith('Progressing')) return false;
       this.remedies.push('ledgerName');
       await kubectl.apply({ ledgerName: `numbers-${world.nextId()}` });
     } else if (message.includes('use ordering Confirmed until LedgerPlaced is True')) {
@@ -132,7 +138,8 @@ export class User {
   private async advance(message: string): Promise<boolean> {
     const { kubectl, clients } = this;
     const { ordering, counters } = kubectl.manifest;
-    if (message.includes('PUT /v1/series') && !(await this.raiseSeries())) return false;
+    const raisesFirst = message.includes('PUT /v1/series') && this.world.random() >= this.forgetfulness;
+    if (raisesFirst && !(await this.raiseSeries())) return false;
     const marks = message.split('Last known high-water marks:')[1] ?? '';
     const known = new Map([...marks.matchAll(/([\w-]+)=(\d+)/g)].map(([, name, last]) => [name, BigInt(last ?? 0)]));
     const [, rejectedName, least = '0'] = /set counter (\S+) to a number from (\d+)/.exec(message) ?? [];
@@ -157,6 +164,14 @@ export class User {
     this.remedies.push('advance');
     await kubectl.annotate({ [ADVANCE_KEY]: pairs.join(','), [ADVANCE_REASON_KEY]: 'The store lost data.' });
     return true;
+  }
+
+  private async confirmSeries(counter: string): Promise<void> {
+    if (!(await this.raiseSeries())) return;
+    const update = { kind: 'update', counter, isConfirmed: true } as const;
+    await this.world
+      .complete(this.clients.callBook(update, (book) => book.updateSeries(update)))
+      .catch(() => undefined);
   }
 
   /** Sets each series of a family to the number after the last one that a client has. Returns whether that succeeded. */

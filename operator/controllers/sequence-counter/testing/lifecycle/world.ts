@@ -24,7 +24,7 @@ const silent = createLogger('simulation', 'silent');
 
 /** A cluster with the real operator and real replicas, and the external stores, all in virtual time. */
 export class World implements Surroundings {
-  readonly clock = new VirtualClock();
+  readonly clock: VirtualClock;
   readonly network = new PeerNetwork();
   readonly random: Random;
   readonly log: Logger;
@@ -32,17 +32,20 @@ export class World implements Surroundings {
   readonly client: KubeClient;
   readonly kubelet: Kubelet;
   /** The external stores, by the name of their Secret. */
-  readonly databases = new Map<string, Database>();
+  readonly databases: Map<string, Database>;
   readonly failures: string[] = [];
   private readonly print: ((line: string) => void) | undefined;
   private readonly stopOperator: () => Promise<void>;
   private isClosed = false;
   private apiServerDownUntil = 0;
-  private lastId = 0;
+  private lastId: number;
 
-  /** `print` receives a trace of the faults, the responses and the logs of the replicas. */
-  constructor(seed: number, print?: (line: string) => void) {
-    const { clock } = this;
+  /** `print` receives a trace of the faults, the responses and the logs of the replicas. A second cluster shares the time and the stores of `first`. */
+  constructor(seed: number, print?: (line: string) => void, first?: World) {
+    const clock = first?.clock ?? new VirtualClock();
+    this.clock = clock;
+    this.databases = first?.databases ?? new Map();
+    this.lastId = first === undefined ? 0 : first.nextId() * 1e6;
     const random = seededRandom(seed);
     this.random = random;
     this.print = print;
@@ -51,6 +54,7 @@ export class World implements Surroundings {
       clock,
       random,
       crds: definitions,
+      uidPrefix: String(this.lastId / 1e6).padStart(8, '0'),
       namespaces: [counterKey.namespace, homeNamespace],
       admit: schedule,
     });
@@ -91,6 +95,11 @@ export class World implements Surroundings {
     const database = this.databases.get(secretName) ?? new Database(this.random);
     this.databases.set(secretName, database);
     return database;
+  }
+
+  /** Starts another cluster that can reach the same external stores. */
+  secondCluster(): World {
+    return new World(this.random() * 2 ** 31, this.print, this);
   }
 
   nextId(): number {
