@@ -250,7 +250,7 @@ const store = object(
         'Stores the ledger in Redis. With typical persistence settings, a Redis crash loses up to one second of writes; the counter then stops issuing numbers until an administrator raises the ledger above the last issued number. Required when type is Redis, and not allowed otherwise.',
         {
           secretName: objectName(
-            `Name of a Secret in the same namespace that holds the connection URL (redis://user:password@host:6379) in the key ${STORE_KEY}. With rediss://, TLS certificates are read from the keys ca.crt, tls.crt and tls.key.`,
+            `Name of a Secret in the same namespace that holds the connection URL (rediss://user:password@host:6379) in the key ${STORE_KEY}. TLS certificates are read from the keys ca.crt, tls.crt and tls.key. A redis:// URL must end with ?allowPlaintext=true.`,
           ),
         },
       ),
@@ -260,7 +260,7 @@ const store = object(
         'Stores the ledger in an etcd cluster, which must have auto-compaction enabled. Required when type is Etcd, and not allowed otherwise.',
         {
           secretName: objectName(
-            `Name of a Secret in the same namespace that holds one or more comma-separated endpoints (https://host:2379) in the key ${STORE_KEY}. For etcd authentication, add credentials to the first endpoint (https://user:password@host:2379). TLS certificates are read from the keys ca.crt, tls.crt and tls.key.`,
+            `Name of a Secret in the same namespace that holds one or more comma-separated endpoints (https://host:2379) in the key ${STORE_KEY}. For etcd authentication, add credentials to the first endpoint (https://user:password@host:2379). TLS certificates are read from the keys ca.crt, tls.crt and tls.key. A list with http:// endpoints must end with ?allowPlaintext=true.`,
           ),
         },
       ),

@@ -215,9 +215,9 @@ spec:
                       properties:
                         secretName:
                           type: string
-                          description: Name of a Secret in the same namespace that holds the connection URL (redis://user:password@host:6379) in
-                            the key sluice.dev_ledger-url. With rediss://, TLS certificates are read from the keys
-                            ca.crt, tls.crt and tls.key.
+                          description: Name of a Secret in the same namespace that holds the connection URL (rediss://user:password@host:6379) in
+                            the key sluice.dev_ledger-url. TLS certificates are read from the keys ca.crt, tls.crt and
+                            tls.key. A redis:// URL must end with ?allowPlaintext=true.
                           minLength: 1
                           maxLength: 253
                           x-kubernetes-validations:
@@ -236,7 +236,7 @@ spec:
                           description: Name of a Secret in the same namespace that holds one or more comma-separated endpoints (https://host:2379)
                             in the key sluice.dev_ledger-url. For etcd authentication, add credentials to the first
                             endpoint (https://user:password@host:2379). TLS certificates are read from the keys ca.crt,
-                            tls.crt and tls.key.
+                            tls.crt and tls.key. A list with http:// endpoints must end with ?allowPlaintext=true.
                           minLength: 1
                           maxLength: 253
                           x-kubernetes-validations:
