@@ -28,6 +28,16 @@ const opens = (url: string, headers = {}) =>
     socket.onerror = () => resolve(false);
   });
 
+test('a key of a fee account that the user did not name is refused', async () => {
+  const assets = ['BTC', 'EUR'].map((name) => ({ name, decimals: 2 }));
+  const symbols = [{ name: 'BTC-EUR', tickSize: '1', lotSize: '1' }];
+  const { address } = await startSecuredBook({
+    config: parseSymbols(JSON.stringify({ symbols, balances: { assets } })),
+  });
+  const key = await createKey(address, 'hmac', { account: 'fees' });
+  expect(codeOf(await native(address, key, 'GET /v1/balances'))).toEqual([401, 'SLUICE_INVALID_API_KEY']);
+});
+
 describe.each(['hmac', 'ed25519'] as const)('an %s key', (type) => {
   test('trades for its account on both APIs until it is revoked', async () => {
     const { accessLog, lines } = recordAccess();
