@@ -68,6 +68,7 @@ test('a one-member book whose volume is deleted stops, and starts over only when
     await runCommandIn(message);
     await hasMembers(namespace, 1);
     expect(await withClient(namespace, 'spot', ({ depth }) => depth())).toEqual({ bids: [], asks: [] });
+    expect(Number(await withClient(namespace, 'spot', ({ place }) => place('99.00')))).toBeGreaterThan(1e10);
     expect((await cluster.client.get(OrderBook, { namespace, name: 'spot' }))?.status?.timeline).toBe(2);
     const warnings = () => cluster.kubectl('-n', namespace, 'get', 'events', '--field-selector=type=Warning');
     await expect.poll(warnings, { interval: 2_000 }).toContain('DataLost');
@@ -85,6 +86,7 @@ test('three members that lose two volumes report QuorumLost, and recover every o
     await runCommandIn(message);
     await hasMembers(namespace, 3);
     expect(await withClient(namespace, 'spot', (client) => client.depth())).toEqual(depth);
+    expect(Number(await withClient(namespace, 'spot', ({ place }) => place('99.00')))).toBeGreaterThan(1e10);
   });
 });
 
@@ -114,9 +116,11 @@ test('a book with backups on a ReadWriteOnce volume loses its data, and is resto
     await deleteVolumes(namespace, 'spot-0');
     const message = await stopsWith(namespace, 'DataLost');
     expect(message).toContain(`{orderBookName: spot, uid: ${range.uid}}`);
+    expect(message).not.toContain('accept-data-loss');
 
-    // Reinitializing the order book must leave the backups from before the data loss intact.
-    await runCommandIn(message);
+    // The new timeline must leave the backups from before the data loss intact.
+    const request = JSON.stringify({ replaces: range.uid, toSequence: range.lastSequence });
+    await kubectl('-n', namespace, 'annotate', 'ob', 'spot', `sluice.dev/restore=${request}`);
     await hasMembers(namespace, 1);
     await waitFor('backups of the new timeline', async () => {
       return (await client.get(OrderBook, { namespace, name: 'spot' }))?.status?.backup?.uid === `${range.uid}-2`;

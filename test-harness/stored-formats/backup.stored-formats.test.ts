@@ -5,7 +5,7 @@ import { describe, expect, test } from 'vitest';
 import { Archive } from '../../workloads/order-book/backup/archive.ts';
 import { Archiver } from '../../workloads/order-book/backup/archiver.ts';
 import { FolderTarget } from '../../workloads/order-book/backup/folder-target.ts';
-import { recover } from '../../workloads/order-book/backup/recover.ts';
+import { recoverWith } from '../../workloads/order-book/backup/recover.ts';
 import { restore } from '../../workloads/order-book/backup/restore.ts';
 import { BookLog } from '../../workloads/order-book/backup/testing/book-log.ts';
 import { disk } from '../../workloads/order-book/log/journal/disk.ts';
@@ -32,7 +32,8 @@ describe.for(archives)('$name, $folder', ({ name, stage, folder, key }) => {
 
   test('recovers to a book that takes an order', async () => {
     const directory = join(await temporaryDirectory(), 'data');
-    await recover(await openArchive(), directory, {});
+    const archive = await openArchive();
+    await recoverWith(() => restore(archive), archive, directory);
     const store = await Store.start({ directory, log, disk, segmentBytes: 65_536 });
     expectBook(store.exchange, stage);
     await expectToContinue(store, stage);
@@ -96,7 +97,8 @@ describe.for(fixturesOf('funded-backup'))('$name', ({ name, snapshot }) => {
   test.for(Object.entries(archiveKeys))('%s recovers with its balances, fees and keys', async ([folder, key]) => {
     const target = new FolderTarget(await temporaryDirectory(readFixture(name).files));
     const directory = join(await temporaryDirectory(), 'data');
-    await recover(new Archive({ target, folder, keys: async () => keyringOf(key) }), directory, {});
+    const archive = new Archive({ target, folder, keys: async () => keyringOf(key) });
+    await recoverWith(() => restore(archive), archive, directory);
     const store = await Store.start({ directory, log, disk, segmentBytes: 65_536 });
     await store.close();
     expectFundedBook(store.exchange, snapshot);

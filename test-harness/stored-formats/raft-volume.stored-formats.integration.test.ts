@@ -58,7 +58,11 @@ describe.for(fixturesOf('funded-raft-volume'))('$name', ({ name, snapshot }) => 
   const { files } = readFixture(name);
 
   test.for([
-    { source: 'the snapshot and the entries after it', stored: files, restoredSequence: snapshot === 7 ? 28 : 40 },
+    {
+      source: 'the snapshot and the entries after it',
+      stored: files,
+      restoredSequence: { 7: 28, 8: 40, 9: 43 }[snapshot],
+    },
     { source: 'the entries alone', stored: withoutSnapshot(files), restoredSequence: 0 },
   ])('opens from $source with its balances, fees and keys', async ({ stored, restoredSequence }) => {
     const { store, initialSequence } = await open(stored);

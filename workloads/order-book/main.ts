@@ -21,7 +21,7 @@ import { connectInCluster, type Lease } from '@sluice/runtime/kube';
 import { createLogger, type Logger } from '@sluice/runtime/telemetry';
 import { runAdmin } from './admin-call.ts';
 import { backupFromOptions } from './backup/standalone/flags.ts';
-import { startBackupThread } from './backup/standalone/thread.ts';
+import { BackupThread } from './backup/standalone/thread.ts';
 import { errors } from './errors.ts';
 import { bookCommand, type Flags, historyFromOptions } from './flags.ts';
 import { bootstrapMarkerFile } from './log/bootstrap-marker.ts';
@@ -79,6 +79,7 @@ async function main(): Promise<void> {
     isStandalone: pod === undefined && flags.logSocket === undefined,
   });
   const tracing = await startTracing('order-book', version, log, systemClock);
+  const thread = backup && new BackupThread({ location: backup, directory, logLevel: flags.logLevel }, systemClock);
   const service = await startBook({
     version,
     clock: systemClock,
@@ -89,7 +90,11 @@ async function main(): Promise<void> {
     store: { directory, snapshotEvery: flags.snapshotEvery },
     member: flags.logSocket === undefined ? undefined : { logSocket: flags.logSocket, ...members },
     leaseTimeline,
-    admit: guard && ((store) => guard.admit(store)),
+    admit: async (store) => {
+      await guard?.admit(store);
+      await thread?.admit(store.exchange);
+    },
+    archived: thread?.archived,
     host: await listenHost(flags.host),
     port: flags.port,
     adminPort: flags.adminPort,
@@ -112,17 +117,11 @@ async function main(): Promise<void> {
     const index = steps.findIndex(({ name }) => name === 'store');
     steps.splice(index, 0, step);
   };
-  if (pod === undefined) {
-    // Exit without a graceful shutdown, which would write a snapshot to whatever directory is now at the path.
-    const exit = (error: Error): void => void runProgram(() => Promise.reject(error));
-    stopBeforeStore(watchDirectory(systemClock, service.store, exit));
-  }
-  if (backup !== undefined) {
-    const { exchange } = service.store;
-    const thread = startBackupThread({ location: backup, directory, logLevel: flags.logLevel }, exchange, systemClock);
-    // The last snapshot lets the store discard the journal, so the rest of it is archived first.
-    stopBeforeStore(thread);
-  }
+  // Exit without a graceful shutdown, which would write a snapshot to whatever directory is now at the path.
+  const exit = (error: Error): void => void runProgram(() => Promise.reject(error));
+  if (pod === undefined) stopBeforeStore(watchDirectory(systemClock, service.store, exit));
+  // The last snapshot lets the store discard the journal, so the rest of it is archived first.
+  if (thread !== undefined) stopBeforeStore(thread.start(service.store.exchange, exit));
   if (members !== undefined) steps.push(members.stopStep);
   if (pod !== undefined) {
     const beforeReport = (lease: Lease): void => {

@@ -3,7 +3,7 @@ import { balanceView } from '../../../workloads/order-book/api/rest/views.ts';
 import type { Exchange } from '../../../workloads/order-book/exchange/exchange.ts';
 import { amountText } from '../../../workloads/order-book/exchange/ledger/asset.ts';
 import { place, START_MS } from '../writers/book-commands.ts';
-import { fundedInputs } from '../writers/funded-book.ts';
+import { evictedOrder, fundedInputs } from '../writers/funded-book.ts';
 
 /** Checks the balances, fees and keys after `fundedInputs` and the order after the snapshot. It repeats the transfers. */
 export function expectFundedBook(exchange: Exchange, snapshot: number): void {
@@ -25,8 +25,13 @@ export function expectFundedBook(exchange: Exchange, snapshot: number): void {
     ['0', '0.0000006'],
     [undefined, undefined],
   ]);
-  expect(exchange.orders.get(3)?.status).toBe('cancelled');
-  expect(exchange.orders.get(22)).toMatchObject({ quoteQuantity: 400, quantity: 3, status: 'filled' });
+  if (snapshot > 8) {
+    expect([...exchange.armed]).toEqual(['heidi']);
+    expect(exchange.apply(evictedOrder, 1)).toMatchObject({ rejection: 'alreadyPlaced' });
+  } else {
+    expect(exchange.orders.get(3)?.status).toBe('cancelled');
+    expect(exchange.orders.get(22)).toMatchObject({ quoteQuantity: 400, quantity: 3, status: 'filled' });
+  }
   expect([...exchange.keys.byId.values()]).toEqual([
     {
       id: 'kept',

@@ -57,9 +57,20 @@ const ledger2Inputs: readonly Command[] = [
   place(57, 'heidi', 'ETH-USD', { side: 0, price: 300_001, quantity: 5 }),
 ];
 
+/** An order that is evicted at once, and whose client order ID snapshot format 9 keeps for retries. */
+export const evictedOrder = {
+  ...place(58, 'heidi', 'ETH-USD', { side: 0, price: 250_000, quantity: 2, timeInForce: 'IOC' }),
+  clientOrderId: 'evicted',
+};
+const continuityInputs: readonly Command[] = [
+  { kind: 'limits', maxOrdersPerAccount: 50, closedOrdersKept: 0, retryMs: 60_000 },
+  { kind: 'armed', account: 'heidi', isArmed: true },
+  evictedOrder,
+];
+
 /** Returns the inputs that lead to a snapshot of this version. */
 export function fundedInputsFor(snapshot: number): readonly Command[] {
-  return snapshot === 7 ? fundedInputs : [...fundedInputs, ...ledger2Inputs];
+  return [...fundedInputs, ...(snapshot > 7 ? ledger2Inputs : []), ...(snapshot > 8 ? continuityInputs : [])];
 }
 
 /** Writes the data directory of a book with balances, fees and API keys, and the account events up to its snapshot. */

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { skipUnarchived } from '../../../workloads/order-book/backup/fencing/take-over.ts';
+import { continueHistory } from '../../../workloads/order-book/backup/continue-history.ts';
 import { recoverWith } from '../../../workloads/order-book/backup/recover.ts';
 import { restore } from '../../../workloads/order-book/backup/restore.ts';
 import { type Files, readDirectory } from '../fixture-file.ts';
@@ -9,6 +9,8 @@ import { writePlainArchive } from './backup.ts';
 export async function writePromotedBook(directory: string): Promise<Files> {
   const archive = await writePlainArchive(join(directory, 'backups'));
   const data = join(directory, 'data');
-  await recoverWith(async () => skipUnarchived(await restore(archive), 0), archive, data, 'promoted');
+  const restored = await restore(archive);
+  continueHistory(restored.exchange, { unarchived: {} });
+  await recoverWith(async () => restored, archive, data, 'promoted');
   return readDirectory(data);
 }

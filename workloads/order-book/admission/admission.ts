@@ -2,6 +2,7 @@ import type { CodedError, RateLimit } from '@sluice/kit';
 import type { Clock } from '@sluice/runtime/clock';
 import type { Exchange } from '../exchange/exchange.ts';
 import { type Placement, termsRejection } from '../exchange/placement.ts';
+import { hasId } from '../exchange/storage/client-ids.ts';
 import { mayRest } from '../exchange/terms.ts';
 import type { Sequencer } from '../log/sequencer.ts';
 import type { BookMetrics } from '../metrics.ts';
@@ -88,9 +89,13 @@ export class Admission {
     return granted;
   }
 
-  /** Enforces `maxOpenOrders`. Each pending command is counted, because it may become an open order. */
+  /**
+   * Enforces `maxOpenOrders`, and the limit on the client order IDs that are kept for retries. Each pending command is
+   * counted, because it may become an open order.
+   */
   private capacityRejection(order: Placement, ahead: number): RejectionName | undefined {
-    const { exchange, sequencer, maxOpenOrders } = this.options;
+    const { clock, exchange, sequencer, maxOpenOrders } = this.options;
+    if (exchange.orders.evictedIds.isFull(clock) && hasId(order.clientId) && !this.isKnown(order)) return 'overloaded';
     if (exchange.orders.open + sequencer.pending + ahead < maxOpenOrders) return undefined;
     return mayRest(order.terms, order.stopPrice) && !this.isKnown(order) ? 'bookFull' : undefined;
   }

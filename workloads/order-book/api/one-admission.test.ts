@@ -250,6 +250,7 @@ const ELSEWHERE: readonly RejectionName[] = [
   'orderTooSmall',
   'notionalTooSmall',
   'noLiquidity',
+  'alreadyPlaced',
   'overloaded',
   'outboxFailed',
   'publishBacklog',

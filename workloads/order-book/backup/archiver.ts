@@ -24,6 +24,8 @@ export interface ArchiverOptions {
   readonly verifies: boolean;
   /** Called for failures that do not stop the backups. */
   readonly onFailure?: (error: Error) => void;
+  /** Called when a client waits for the next `flush`. */
+  readonly onAwaited?: () => void;
 }
 
 /** A snapshot that has been written but not reported yet. */
@@ -47,6 +49,8 @@ export class Archiver {
   lostAtMs: number | undefined;
   /** The number of backup objects in the latest listing of the history. */
   objects = 0;
+  /** The last command that every later restore or promotion will have. */
+  confirmedSequence = 0;
   private readonly options: ArchiverOptions;
   private readonly shipper: Shipper;
   private readonly housekeeper: Housekeeper;
@@ -81,6 +85,7 @@ export class Archiver {
     this.sink = {
       append: (first, frame, progress) => this.shipper.append(first, frame, progress),
       skip: (from, progress) => this.skipped(from, progress),
+      expedite: () => options.onAwaited?.(),
       room: () => this.shipper.room(),
     };
     this.follower = new Follower(this.sink, end, restored);
@@ -187,8 +192,9 @@ export class Archiver {
    * the backups are still uploaded. Nothing is uploaded to a fenced history.
    */
   async flush(): Promise<void> {
-    await this.options.archive.fence.check();
+    await this.confirm();
     await this.shipper.flush();
+    if (this.confirmedSequence < this.exchange.irreversibleThrough) await this.confirm();
     const { divergence, options } = this;
     if (divergence === undefined) return;
     if (!divergence.isStored) await options.archive.markDiverged(divergence.reason);
@@ -248,6 +254,13 @@ export class Archiver {
       if (wasComplete) this.lostAtMs = this.options.clock.now();
     }
     return contents;
+  }
+
+  /** A successor reads the backups after it has written its fence, so it finds whatever preceded a check without one. */
+  private async confirm(): Promise<void> {
+    const restorable = this.backups.range?.toSequence ?? 0;
+    await this.options.archive.fence.check();
+    this.confirmedSequence = Math.max(this.confirmedSequence, restorable);
   }
 
   /** Lists the objects of the backup history, and updates the reported restorable range, object count and snapshots. */

@@ -2,6 +2,7 @@ import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promise
 import { dirname, join } from 'node:path';
 import type { RecoveryResult } from '@sluice/contract';
 import { CodedError } from '@sluice/kit';
+import { systemClock } from '@sluice/runtime/clock';
 import { errors } from '../errors.ts';
 import { laterVersion } from '../later-version.ts';
 import { bootstrapMarkerFile } from '../log/bootstrap-marker.ts';
@@ -41,7 +42,8 @@ export function recover(
   recoveryId?: string,
 ): Promise<RecoveryResult> {
   const isBootstrap = recoveryId !== undefined && request.replaced === undefined;
-  return recoverWith(() => protectedRestore(archive, request), archive, directory, recoveryId, isBootstrap);
+  const restoreState = (): Promise<Restored> => protectedRestore(archive, { nowMs: systemClock.now(), ...request });
+  return recoverWith(restoreState, archive, directory, recoveryId, isBootstrap);
 }
 
 /** Like `recover`, with the state that `restoreState` resolves to. */

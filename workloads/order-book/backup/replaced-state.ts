@@ -8,9 +8,13 @@ import type { Book, Phase } from '../matching/book.ts';
 /** What a restore needs to know about the latest state of the history whose commands it undoes. */
 export interface ReplacedState {
   readonly sequence: number;
+  readonly tradeNumber: number;
+  readonly tradeIdFloor: number;
   readonly markets: readonly ReplacedMarket[];
   readonly keys: readonly ApiKey[];
   readonly blocked: readonly string[];
+  readonly armed: readonly string[];
+  readonly undoneWithdrawals: ReadonlyMap<string, ReadonlySet<string>>;
   readonly hasBalances: boolean;
   /** The number of decimals of each asset. */
   readonly decimals: ReadonlyMap<string, number>;
@@ -35,14 +39,19 @@ export interface UndoneTransfers {
 }
 
 /** The result keeps no reference to `exchange`, so that only one order book is in memory at a time. */
-export function summarize({ sequence, markets, keys, blocked, ledger }: Exchange): ReplacedState {
+export function summarize(exchange: Exchange): ReplacedState {
+  const { sequence, tradeNumber, tradeIdFloor, markets, keys, blocked, armed, ledger } = exchange;
   return {
     sequence,
+    tradeNumber,
+    tradeIdFloor,
     markets: Array.from(markets.values(), ({ config, tradeSequence, book }) => {
       return { config, tradeSequence, phase: book.phase, band: book.band };
     }),
     keys: [...keys.byId.values()],
     blocked: [...blocked],
+    armed: [...armed],
+    undoneWithdrawals: ledger.undoneWithdrawals,
     hasBalances: ledger.isOn,
     decimals: new Map(Array.from(ledger.assets, ([name, { decimals }]) => [name, decimals])),
     transfers: [...ledger.transfers.recent.values()],

@@ -1,9 +1,9 @@
 import type { Archive } from './archive.ts';
+import { continueHistory, type Ending } from './continue-history.ts';
 import type { Limit } from './limit.ts';
 import { type ReplacedState, summarize } from './replaced-state.ts';
 import { type Restored, restore } from './restore.ts';
 import { restoreDetails, restoreWarnings } from './restore-warnings.ts';
-import { keepSafetyStops } from './safety-stops.ts';
 
 export interface RestorePreview {
   readonly restored: Restored;
@@ -13,11 +13,7 @@ export interface RestorePreview {
   readonly details: string[];
 }
 
-/**
- * Restores `archive` at `limit`, and lets the order and trade IDs continue from the end of `replaced`, the history that
- * the order book leaves. Clients have seen the IDs in between, so they must never name another order or trade.
- * The safety stops of `replaced` stay in force (see `keepSafetyStops`).
- */
+/** Restores `archive` at `limit`, to continue `replaced`, the history that the order book leaves after an orderly stop. */
 export async function restoreInPlace(archive: Archive, limit: Limit, replaced: Archive): Promise<Restored> {
   return (await previewRestoreInPlace(archive, limit, replaced)).restored;
 }
@@ -27,20 +23,15 @@ export async function previewRestoreInPlace(
   archive: Archive,
   limit: Limit,
   replaced: Archive,
+  ending: Ending = {},
 ): Promise<RestorePreview> {
   const latest = await latestStateOf(replaced);
   const restored = await restore(archive, limit);
   const { exchange } = restored;
-  for (const { config, tradeSequence } of latest.markets) {
-    const market = exchange.markets.get(config.name) ?? exchange.addMarket(config);
-    market.skipTradesThrough(tradeSequence);
-  }
-  keepSafetyStops(exchange, latest);
-  // The restore is assigned the next sequence number, which identifies it.
-  exchange.lastRestore = { sequence: Math.max(latest.sequence, exchange.sequence) + 1, toSequence: exchange.sequence };
-  exchange.sequence = exchange.lastRestore.sequence;
+  const { sequence } = exchange;
+  continueHistory(exchange, { ...ending, latest });
   return {
-    restored: { ...restored, sequence: exchange.lastRestore.toSequence },
+    restored: { ...restored, sequence },
     warnings: restoreWarnings(exchange, latest),
     details: restoreDetails(exchange, latest),
   };

@@ -1,4 +1,5 @@
 import type { Exchange } from '../exchange/exchange.ts';
+import { UNKNOWN_IDS } from '../exchange/ledger/ledger.ts';
 import { CONTINUOUS, HALTED } from '../matching/book.ts';
 import { MAX_PRICE } from '../matching/ladder.ts';
 import { fundedAccounts, type ReplacedMarket, type ReplacedState, undoneTransfers } from './replaced-state.ts';
@@ -6,7 +7,7 @@ import { fundedAccounts, type ReplacedMarket, type ReplacedState, undoneTransfer
 /**
  * Applies the safety stops of `latest` to `restored`, an earlier state of the same order book: revoked API keys, halts,
  * call phases, price bands, blocked accounts and final rejections of transfers stay in force. An account whose
- * withdrawal is undone is blocked too, so that it cannot spend the funds again. No sequence number is used.
+ * withdrawal is undone is blocked too, so that it can neither spend nor withdraw the funds again.
  */
 export function keepSafetyStops(restored: Exchange, latest: ReplacedState): void {
   for (const market of latest.markets) keepTradingStops(restored, market);
@@ -14,14 +15,15 @@ export function keepSafetyStops(restored: Exchange, latest: ReplacedState): void
   for (const key of latest.keys) restored.keys.add(key);
   if (latest.finalRejections !== undefined) restored.ledger.transfers.ids?.adopt(latest.finalRejections);
   for (const account of latest.blocked) block(restored, account);
-  for (const account of undoneTransfers(restored, latest).overpaidAccounts) block(restored, account);
+  for (const [account, ids] of latest.undoneWithdrawals) blockWithdrawals(restored, account, ids);
+  const { transfers, isComplete } = undoneTransfers(restored, latest);
+  for (const { type, account, id } of transfers) if (type === 'withdrawal') blockWithdrawals(restored, account, [id]);
+  if (!isComplete) blockFundedAccounts(restored);
 }
 
-/** Blocks every account that may have been paid out, and returns their names in order. */
-export function blockFundedAccounts(restored: Exchange): string[] {
-  const accounts = fundedAccounts(restored).sort();
-  for (const account of accounts) block(restored, account);
-  return accounts;
+/** Blocks every account that may have been paid out. */
+export function blockFundedAccounts(restored: Exchange): void {
+  for (const account of fundedAccounts(restored)) blockWithdrawals(restored, account, [UNKNOWN_IDS]);
 }
 
 /** Keeps the stricter of the two phases. Resuming would run an auction, whose trades only a command can publish. */
@@ -37,7 +39,19 @@ function keepTradingStops(restored: Exchange, { config, phase, band }: ReplacedM
  * Canceling the account's orders here would produce no account events, so consumers would list them as open forever.
  * They expire instead: the sequencer journals an expiry sweep ahead of any command that could trade with them.
  */
-function block({ blocked, orders }: Exchange, account: string): void {
-  blocked.add(account);
+export function cancelOrders({ orders }: Exchange, account: string): void {
   for (const slot of orders.openSlots(orders.accounts.find(account))) orders.markExpired(slot);
+}
+
+function block(restored: Exchange, account: string): void {
+  restored.blocked.add(account);
+  cancelOrders(restored, account);
+}
+
+function blockWithdrawals(restored: Exchange, account: string, undoneIds: Iterable<string>): void {
+  const { undoneWithdrawals } = restored.ledger;
+  if (!undoneWithdrawals.has(account)) block(restored, account);
+  const ids = undoneWithdrawals.get(account) ?? new Set();
+  for (const id of undoneIds) ids.add(id);
+  undoneWithdrawals.set(account, ids);
 }

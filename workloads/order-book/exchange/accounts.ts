@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto';
 import { type CopyArray, doubled } from '../matching/copy-array.ts';
 
 /** The maximum number of accounts that can be assigned an account number. */
@@ -24,6 +25,8 @@ export class Accounts {
   private readonly indexes = new Map<string, number>();
   /** The reference count of each account: one per open or closed order, plus one if it has an account number. */
   private holds = new Int32Array(64);
+  /** Four words for each account: three of the hash of its name, and 1 once those are computed. */
+  private hashes = new Int32Array(4 * 64);
   private readonly freeIndexes: number[] = [];
   /** Maps account numbers, which start at 1, to indexes. */
   private byNumber = new Int32Array(64);
@@ -46,6 +49,17 @@ export class Accounts {
   /** Returns the account's number, or 0 if it has none. */
   numberOf(name: string): number {
     return this.numbers.get(name) ?? 0;
+  }
+
+  /** Writes 96 bits of the hash of the account's name to `into`. `name` is used if `index` is 0. */
+  readHash(index: number, name: string, into: Int32Array): void {
+    const { hashes } = this;
+    const at = 4 * index;
+    if (index === 0 || hashes[at + 3] === 0) {
+      const digest = hash('sha256', this.name(index) || name, 'buffer');
+      hashes.set([digest.readInt32LE(0), digest.readInt32LE(4), digest.readInt32LE(8), 1], at);
+    }
+    for (let word = 0; word < 3; word++) into[word] = hashes[at + word] as number;
   }
 
   image(copy: CopyArray): AccountsImage {
@@ -73,6 +87,7 @@ export class Accounts {
     const index = this.freeIndexes.pop() ?? this.names.length;
     if (index === this.open.length) this.grow();
     this.names[index] = name;
+    this.hashes[4 * index + 3] = 0;
     this.indexes.set(name, index);
     return index;
   }
@@ -97,5 +112,6 @@ export class Accounts {
     this.first = doubled(this.first);
     this.last = doubled(this.last);
     this.holds = doubled(this.holds);
+    this.hashes = doubled(this.hashes);
   }
 }

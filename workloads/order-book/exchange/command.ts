@@ -19,6 +19,8 @@ export interface ExchangeLimits {
   readonly maxOrdersPerAccount: number;
   /** The number of closed orders that are retained, along with their client order IDs. */
   readonly closedOrdersKept: number;
+  /** How long a client order ID is recognized even if its order is not retained. Release 1.0.0 cannot read it. */
+  readonly retryMs?: number | undefined;
 }
 
 /**
@@ -62,6 +64,8 @@ export type Command =
   | ({ readonly kind: 'risk'; readonly account: string; readonly symbol: string } & RiskLimits)
   /** Overrides `maxOrdersPerAccount` for one account. A value of 0 removes the override. */
   | { readonly kind: 'accountOrders'; readonly account: string; readonly maxOrders: number }
+  /** Records whether the account has a connection with cancel on disconnect, so that a restore cancels its orders. */
+  | { readonly kind: 'armed'; readonly account: string; readonly isArmed: boolean }
   | OcoCommand
   | LedgerCommand
   | ({ readonly kind: 'key' } & ApiKey)
@@ -169,6 +173,11 @@ function expiryOf({ extra = NO_EXTRA }: Pick<PlaceCommand, 'extra'>): number {
   return extra.expiresMs === 0 ? Number.POSITIVE_INFINITY : extra.expiresMs;
 }
 
+/** Whether others act on the command's outcome in a way that no restore can undo. */
+export function isIrreversible(command: Command): boolean {
+  return command.kind === 'revokeKey' || (command.kind === 'transfer' && command.type === 'withdrawal');
+}
+
 /** Returns how many sequence numbers a command takes: two for an OCO, which places two orders, and otherwise one. */
 export function sequencesOf(command: Command): number {
   return command.kind === 'oco' ? 2 : 1;
@@ -207,6 +216,8 @@ const KINDS = [
   'upgradeLedger',
   'wideTransfer',
   'minimums',
+  'limitsWithRetry',
+  'armed',
 ] as const;
 const RECORDS = KINDS.indexOf('records');
 export const LIFETIMES: readonly Lifetime[] = ['until', 'endOfDay', 'oneMinute', 'oneHour', 'oneDay'];
@@ -216,6 +227,7 @@ function kindOf(command: Command): (typeof KINDS)[number] {
   if (command.kind === 'oco') return hasSpan(command.stop) || hasSpan(command.limit) ? 'ocoSpan' : 'oco';
   if (command.kind === 'place' && command.quoteQuantity !== undefined) return 'placeQuote';
   if (command.kind === 'transfer' && isWideTransfer(command)) return 'wideTransfer';
+  if (command.kind === 'limits' && command.retryMs !== undefined) return 'limitsWithRetry';
   const hasExtra = command.kind === 'place' && command.extra !== undefined;
   if (!hasExtra) return command.kind;
   return hasSpan(command) ? 'placeSpan' : 'placeExtra';
@@ -237,6 +249,11 @@ export function writeCommand(writer: ByteWriter, command: Command): void {
     case 'limits':
       writer.u32(command.maxOrdersPerAccount);
       writer.u32(command.closedOrdersKept);
+      if (command.retryMs !== undefined) writer.u32(command.retryMs);
+      return;
+    case 'armed':
+      writer.text(command.account);
+      writer.u8(command.isArmed ? 1 : 0);
       return;
     case 'place':
       writer.u53(command.timeMs);
@@ -339,6 +356,15 @@ export function readCommand(reader: ByteReader): Command {
       return { kind, name: reader.text(), tickSize: reader.text(), lotSize: reader.text() };
     case 'limits':
       return { kind, maxOrdersPerAccount: reader.u32(), closedOrdersKept: reader.u32() };
+    case 'limitsWithRetry':
+      return {
+        kind: 'limits',
+        maxOrdersPerAccount: reader.u32(),
+        closedOrdersKept: reader.u32(),
+        retryMs: reader.u32(),
+      };
+    case 'armed':
+      return { kind, account: reader.text(), isArmed: reader.u8() === 1 };
     case 'place':
       return readPlace(reader);
     case 'placeExtra':

@@ -3,14 +3,15 @@ import { LadderBudget } from '../matching/ladder-budget.ts';
 import { Reason } from '../matching/reports.ts';
 import type { Rejection } from '../rejections.ts';
 import { ApiKeys } from './api-keys.ts';
-import type {
-  Command,
-  ExchangeLimits,
-  OcoCommand,
-  PhaseName,
-  PlaceCommand,
-  ReplaceCommand,
-  SymbolConfig,
+import {
+  type Command,
+  type ExchangeLimits,
+  isIrreversible,
+  type OcoCommand,
+  type PhaseName,
+  type PlaceCommand,
+  type ReplaceCommand,
+  type SymbolConfig,
 } from './command.ts';
 import { clearResult, createResult, type EntryResult } from './entry-result.ts';
 import { EventPublisher } from './event-publisher.ts';
@@ -86,7 +87,7 @@ export type Outcome =
       readonly repeated?: boolean;
     };
 
-/** A restore in place. It took the number `sequence`, and returned the state to that after command `toSequence`. */
+/** A restore, a promotion or an accepted data loss. It took the number `sequence`, and returned the state to that after command `toSequence`. */
 export interface RestoreMark {
   readonly sequence: number;
   readonly toSequence: number;
@@ -97,6 +98,9 @@ export interface SkippedTrades {
   readonly after: number;
   readonly through: number;
 }
+
+/** Keeps the trade numbers of a book with thousands of symbols far below 2^53. */
+const MAX_EXTRA_SKIPPED_NUMBERS = 1e14;
 
 const PHASES: Readonly<Record<PhaseName, Phase>> = { continuous: CONTINUOUS, halted: HALTED, call: CALL };
 
@@ -117,6 +121,12 @@ export class Exchange {
   lastRestore: RestoreMark | undefined;
   /** The result of the last `skipTrades`. Snapshots store it only together with `lastRestore`. */
   skippedTrades: SkippedTrades | undefined;
+  /** A new symbol's trade IDs start after this one, because a lost history may have listed the same symbol. */
+  tradeIdFloor = 0;
+  /** The accounts that have a connection with cancel on disconnect. */
+  readonly armed = new Set<string>();
+  /** No later command is a withdrawal or a revocation. Snapshots do not store it. */
+  irreversibleThrough = 0;
   /** Whether the command that is being applied places an OCO pair. */
   isPlacingPair = false;
   readonly markets = new Map<string, Market>();
@@ -124,6 +134,8 @@ export class Exchange {
   readonly orders = new OrderRegistry(this.marketList);
   private readonly ladderBudget = new LadderBudget(LADDER_BYTES);
   private rejected = 0;
+  /** `tradeNumber` without the trades since the process started. */
+  private earlierTradeNumber = 0;
   private results = new Uint8Array(0);
   private readonly events = new EventPublisher(this.orders);
   private readonly result = createResult();
@@ -157,6 +169,21 @@ export class Exchange {
 
   set limits(limits: ExchangeLimits) {
     this.entry.limits = limits;
+    this.orders.evictedIds.retryMs = limits.retryMs ?? 0;
+  }
+
+  /** Whether the log has a command that release 1.0.0 cannot read, which shows that no member runs that release. */
+  get isUpgraded(): boolean {
+    return this.limits.retryMs !== undefined;
+  }
+
+  /** The number that precedes the next trade's, counted across all symbols. */
+  get tradeNumber(): number {
+    return this.earlierTradeNumber + this.fills.tally;
+  }
+
+  set tradeNumber(number: number) {
+    this.earlierTradeNumber = number - this.fills.tally;
   }
 
   /** Accounts whose kill switch is on. */
@@ -192,6 +219,7 @@ export class Exchange {
     this.fills.maxTrades = maxTrades;
     clearResult(this.result);
     const outcome = this.dispatch(command, trades);
+    if (isIrreversible(command)) this.irreversibleThrough = this.sequence;
     this.fills.trades = undefined;
     if (outcome.kind === 'rejected') this.rejected++;
     // Evict closed orders only after building the outcome, which may need an order that this command closed.
@@ -246,21 +274,21 @@ export class Exchange {
   /** Adds a symbol directly instead of through a command, as is needed when loading a snapshot. */
   addMarket(config: SymbolConfig): Market {
     const market = new Market(config, this.marketList.length, this.fills.reports, this.orders.table, this.ladderBudget);
+    market.tradeSequence = this.tradeIdFloor;
     this.markets.set(config.name, market);
     this.marketList.push(market);
     return market;
   }
 
-  /** Skips `count` trade IDs in every market. Trade numbers are the sum of those, so they skip `count` for each market. */
+  /** Skips `count` trade IDs in every market, and as many trade numbers for each market. */
   skipTrades(count: number): void {
-    let before = 0;
-    for (const market of this.marketList) {
-      before += market.tradeSequence;
-      market.skipTradesThrough(market.tradeSequence + count);
-    }
+    const before = this.tradeNumber;
+    for (const market of this.marketList) market.skipTradesThrough(market.tradeSequence + count);
+    const otherMarkets = Math.max(0, this.marketList.length - 1);
+    this.tradeNumber += count + Math.min(count * otherMarkets, MAX_EXTRA_SKIPPED_NUMBERS);
     // Two skips without a trade in between are one range, because a stream may still end before the first.
     const after = this.skippedTrades?.through === before ? this.skippedTrades.after : before;
-    this.skippedTrades = { after, through: before + count * this.marketList.length };
+    this.skippedTrades = { after, through: this.tradeNumber };
   }
 
   /** Returns the market with this number. Markets are numbered in the order in which their symbols were configured. */
@@ -354,10 +382,14 @@ export class Exchange {
         return undefined;
       }
       case 'limits': {
-        const { maxOrdersPerAccount, closedOrdersKept } = command;
-        this.limits = { maxOrdersPerAccount, closedOrdersKept };
+        const { kind: _kind, ...limits } = command;
+        this.limits = limits;
         return undefined;
       }
+      case 'armed':
+        if (command.isArmed) this.armed.add(command.account);
+        else this.armed.delete(command.account);
+        return undefined;
       case 'expire':
         entry.cancelAll(orders.expired(command.timeMs), Reason.expired, command.timeMs);
         return undefined;
@@ -367,6 +399,7 @@ export class Exchange {
           entry.cancelAll(orders.openSlots(orders.accounts.find(command.account)), Reason.killed, command.timeMs);
         } else {
           entry.blocked.delete(command.account);
+          this.ledger.undoneWithdrawals.delete(command.account);
         }
         return undefined;
       case 'accountOrders':

@@ -140,7 +140,12 @@ export class OrderEntry {
     return minimumsRejection(minimums, lots, price * lots);
   }
 
+  private wasEvicted({ account, clientId, timeMs }: Placement, name: string): boolean {
+    return this.orders.evictedIds.has(account, name, clientId, timeMs);
+  }
+
   private placeNew(id: number, placement: Placement, account: string): Rejection | undefined {
+    if (this.wasEvicted(placement, account)) return 'alreadyPlaced';
     const market = this.markets[placement.market];
     if (market === undefined) return 'unknownSymbol';
     if (placement.quoteQuantity > 0) {
@@ -152,6 +157,7 @@ export class OrderEntry {
 
   private placeNewOco(id: number, stop: Placement, limit: Placement, account: string): Rejection | undefined {
     const { result } = this;
+    if (this.wasEvicted(stop, account) || this.wasEvicted(limit, account)) return 'alreadyPlaced';
     const market = this.markets[stop.market];
     if (market === undefined) return 'unknownSymbol';
     const rejection =

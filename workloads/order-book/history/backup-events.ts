@@ -6,7 +6,6 @@ import { laterTimeline } from '../backup/histories.ts';
 import { restore } from '../backup/restore.ts';
 import { errors } from '../errors.ts';
 import type { Exchange } from '../exchange/exchange.ts';
-import { tradesOf } from '../exchange/trade-count.ts';
 import type { Frame } from '../log/journal/frame.ts';
 import { applyFrame } from '../log/replay.ts';
 import { type EventBatch, formatPosition, isOrderEvent, isTransferEvent } from '../publishing/events/account-event.ts';
@@ -40,7 +39,7 @@ export class BackupEventReader {
     this.from = from;
     this.exchange = exchange;
     // Nothing that a history needs has happened before the first trade or transfer.
-    if (from === 0 && tradesOf(exchange) === 0 && (exchange.ledger.transfers.ids?.size ?? 0) === 0)
+    if (from === 0 && exchange.tradeNumber === 0 && (exchange.ledger.transfers.ids?.size ?? 0) === 0)
       this.add({ ...emptyChunk(exchange.sequence), after: emptyChunk(0).after });
   }
 

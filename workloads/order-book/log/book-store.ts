@@ -34,6 +34,13 @@ export interface BookStore {
   readonly member?: MemberStatus;
   /** On the leader of a replicated book: the number of committed log entries that each follower lacks, by member ID. */
   followerLags?(): ReadonlyMap<string, number>;
+  /**
+   * Runs the checks that precede the first use of `exchange`. Until they end, another member's snapshot may replace it.
+   * Absent if the book is not replicated.
+   */
+  admit?(check: () => Promise<void>): Promise<void>;
+  /** During `admit`, lets the leader change the state and replace the replicated log with the result. */
+  rewrite?(change: (exchange: Exchange) => void): Promise<void>;
   /** Starts a background snapshot if one is due. Called when the exchange has just applied a complete group commit. */
   snapshotIfDue(): void;
   /**

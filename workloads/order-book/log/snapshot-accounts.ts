@@ -4,6 +4,7 @@ import type { Exchange } from '../exchange/exchange.ts';
 import type { OrdersImage } from '../exchange/storage/order-registry.ts';
 import { OPEN } from '../exchange/storage/order-table.ts';
 import type { CopyArray } from '../matching/copy-array.ts';
+import { FORMAT_WITH_FIRST_LEDGER, FORMAT_WITHOUT_CONTINUITY } from './snapshot-format.ts';
 import { captureLedger, readLedger } from './snapshot-ledger.ts';
 import { encodeNow, readList, writeList } from './snapshot-lists.ts';
 import { type Steps, visitInSteps } from './steps.ts';
@@ -23,9 +24,12 @@ export function captureAccountSection(
   exchange: Exchange,
   orders: OrdersImage,
   copy: CopyArray,
+  format: number,
 ): (writer: ByteWriter, slotsById: Int32Array) => Steps {
   const keys = encodeNow((writer) => writeList(writer, exchange.keys.byId.values(), (key) => writeKey(writer, key)));
   const writeLedger = exchange.ledger.isOn ? captureLedger(exchange, copy) : undefined;
+  const isImplied = format <= FORMAT_WITHOUT_CONTINUITY;
+  const ledgerVersion = exchange.ledger.isUpgraded && !isImplied ? 2 : 1;
   return function* (writer, slotsById) {
     writer.bytes(keys);
     writer.u32(orders.quoteQuantities.size);
@@ -35,7 +39,7 @@ export function captureAccountSection(
       writer.u53(orders.table.idOf(slot));
       writer.u53(value);
     });
-    writer.u8(writeLedger === undefined ? 0 : 1);
+    writer.u8(writeLedger === undefined ? 0 : ledgerVersion);
     if (writeLedger !== undefined) yield* writeLedger(writer);
   };
 }
@@ -45,7 +49,10 @@ export function readAccountSection(reader: ByteReader, exchange: Exchange, forma
   const { keys, orders } = exchange;
   readList(reader, () => keys.add(readKey(reader)));
   readList(reader, () => orders.quoteQuantities.set(orders.table.find(reader.u53()), reader.u53()));
-  if (reader.u8() === 1) readLedger(reader, exchange, format);
+  // Before format 9, this byte is 0 or 1, and the format implies the version of the ledger.
+  const stored = reader.u8();
+  const isUpgraded = format > FORMAT_WITHOUT_CONTINUITY ? stored === 2 : format > FORMAT_WITH_FIRST_LEDGER;
+  if (stored > 0) readLedger(reader, exchange, isUpgraded);
 }
 
 /** Holds the funds of the open orders. Call it when the books and their links are complete. */

@@ -10,13 +10,14 @@
  * loaded book's records are therefore laid out in memory by age, as in a book that never restarted. This improves
  * locality, because orders of similar age are accessed together.
  */
-export const FORMAT = 8;
+export const FORMAT = 9;
 /**
- * Format 8 holds version 2 of the ledger, format 7 adds API keys and balances after the orders, and format 6 appends
- * the last restore in place. A state is written in the lowest of these formats that can hold it, so that earlier
- * versions can read it. The skipped trade numbers may follow the last restore. They affect no command, so earlier
- * versions can ignore them.
+ * Format 9 adds the section in snapshot-continuity.ts, format 8 holds version 2 of the ledger, format 7 adds API keys
+ * and balances after the orders, and format 6 appends the last restore. A state is written in the lowest of these
+ * formats that can hold it, so that earlier versions can read it. The skipped trade numbers may follow the last restore.
+ * They affect no command, so earlier versions can ignore them.
  */
+export const FORMAT_WITHOUT_CONTINUITY = 8;
 export const FORMAT_WITH_FIRST_LEDGER = 7;
 export const FORMAT_WITHOUT_ACCOUNTS = 6;
 export const FORMAT_WITHOUT_RESTORE = 5;

@@ -8,7 +8,6 @@ import { type Market, TRADES_KEPT } from '../exchange/market.ts';
 import { receivedAsset, type Trade } from '../exchange/trade.ts';
 import type { CopyArray } from '../matching/copy-array.ts';
 import { captureBalances } from './capture-balances.ts';
-import { FORMAT_WITH_FIRST_LEDGER } from './snapshot-format.ts';
 import { encodeNow, readList, writeList, writeLongList } from './snapshot-lists.ts';
 import type { Steps } from './steps.ts';
 
@@ -78,9 +77,8 @@ export function captureLedger(exchange: Exchange, copy: CopyArray): (writer: Byt
   };
 }
 
-export function readLedger(reader: ByteReader, { ledger, markets }: Exchange, format: number): void {
+export function readLedger(reader: ByteReader, { ledger, markets }: Exchange, isUpgraded: boolean): void {
   const { balances, transfers } = ledger;
-  const isUpgraded = format > FORMAT_WITH_FIRST_LEDGER;
   const readAmount = (asset: Asset): bigint => (isUpgraded ? reader.wide() : reader.u64() * asset.unit);
   if (isUpgraded) transfers.upgrade();
   ledger.feeAccount = ledger.fund(reader.text());

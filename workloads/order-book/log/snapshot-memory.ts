@@ -30,7 +30,7 @@ export const processMemory = (): Memory => ({
 /** Estimates the size of the large arrays in an image of the state. */
 export function imageBytes({ orders }: Exchange): number {
   const records = orders.table.footprint * RECORD_BYTES + orders.open * OPEN_RECORD_BYTES;
-  return records + orders.clientIds.textCapacity * TEXT_ID_BYTES;
+  return records + orders.clientIds.textCapacity * TEXT_ID_BYTES + orders.evictedIds.bytes;
 }
 
 /**
@@ -44,6 +44,7 @@ export function hasRoomForImage(exchange: Exchange, { limitBytes, usedBytes }: M
     imageBytes(exchange) +
     orders.table.footprint * MORE_BYTES_PER_ORDER +
     orders.clientIds.textCapacity * TEXT_ID_BYTES +
+    orders.evictedIds.bytes +
     markets.size * MORE_BYTES_PER_MARKET +
     ledger.balances.keys.length * BALANCE_BYTES +
     (ledger.transfers.ids?.size ?? 0) * ENTRY_BYTES +

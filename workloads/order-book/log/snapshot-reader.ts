@@ -22,6 +22,7 @@ import { ENGINE_FLAGS, MARKET_BIT, SIDE_BIT } from '../exchange/terms.ts';
 import { laterVersion } from '../later-version.ts';
 import { BUY, CALL, CONTINUOUS, HALTED, marketPrice, SELL, type Side } from '../matching/book.ts';
 import { readAccountSection, restoreHolds } from './snapshot-accounts.ts';
+import { readContinuitySection } from './snapshot-continuity.ts';
 import { ClientIdKind, FORMAT, UNKNOWN_TRADED } from './snapshot-format.ts';
 import { readList } from './snapshot-lists.ts';
 
@@ -105,6 +106,7 @@ class SnapshotReader {
     // Reserve capacity up front, to avoid copying the tables each time they double.
     if (format < 4) exchange.orders.reserve(Math.ceil(reader.left / ORDER_BYTES));
     exchange.sequence = reader.u53();
+    exchange.irreversibleThrough = exchange.sequence;
     exchange.epoch = reader.u53();
     exchange.limits = { maxOrdersPerAccount: reader.u32(), closedOrdersKept: reader.u32() };
     if (layout.accountsFirst) this.readAccounts();
@@ -126,6 +128,8 @@ class SnapshotReader {
       if (format === 3) this.each(() => exchange.orders.accounts.assignNumber(reader.text()));
     }
     this.each(() => (format > 3 ? this.close(reader.u32()) : this.readOrder(reader.u16())));
+    if (format > 8) readContinuitySection(reader, exchange);
+    else for (const { tradeSequence } of markets) exchange.tradeNumber += tradeSequence;
     if (format > 5 && !reader.done) exchange.lastRestore = { sequence: reader.u53(), toSequence: reader.u53() };
     if (format > 5 && !reader.done) exchange.skippedTrades = { after: reader.u53(), through: reader.u53() };
     restoreHolds(exchange, this.slots);

@@ -25,11 +25,13 @@ import { BUY, SELL } from '../matching/book.ts';
 import type { BookImage } from '../matching/book-image.ts';
 import type { CopyArray } from '../matching/copy-array.ts';
 import { captureAccountSection, hasAccountSection } from './snapshot-accounts.ts';
+import { captureContinuitySection, hasContinuitySection } from './snapshot-continuity.ts';
 import {
   ClientIdKind,
   FORMAT,
   FORMAT_WITH_FIRST_LEDGER,
   FORMAT_WITHOUT_ACCOUNTS,
+  FORMAT_WITHOUT_CONTINUITY,
   FORMAT_WITHOUT_RESTORE,
   UNKNOWN_TRADED,
 } from './snapshot-format.ts';
@@ -97,7 +99,8 @@ function marketImage(market: Market, copy: CopyArray): MarketImage {
 }
 
 function formatOf(exchange: Exchange): number {
-  if (exchange.ledger.isUpgraded) return FORMAT;
+  if (hasContinuitySection(exchange)) return FORMAT;
+  if (exchange.ledger.isUpgraded) return FORMAT_WITHOUT_CONTINUITY;
   if (hasAccountSection(exchange)) return FORMAT_WITH_FIRST_LEDGER;
   return exchange.lastRestore === undefined ? FORMAT_WITHOUT_RESTORE : FORMAT_WITHOUT_ACCOUNTS;
 }
@@ -138,6 +141,7 @@ class SnapshotEncoder {
   private readonly orders: OrdersImage;
   private readonly markets: readonly MarketImage[];
   private readonly writeAccountSection: ReturnType<typeof captureAccountSection> | undefined;
+  private readonly writeContinuitySection: ReturnType<typeof captureContinuitySection> | undefined;
   /**
    * Each account's index in the snapshot plus one, by account index. Numbered accounts come first, then the others in
    * order of appearance.
@@ -161,8 +165,12 @@ class SnapshotEncoder {
       risk: encodeNow((writer) => writeRiskLimits(writer, exchange)),
       lastRestore: encodeNow((writer) => writeLastRestore(writer, exchange)),
     };
-    this.writeAccountSection = hasAccountSection(exchange) ? captureAccountSection(exchange, orders, copy) : undefined;
-    this.writer = new ByteWriter(allocate((1 << 16) + orders.table.count * RESERVED_PER_ORDER + ledgerBytes(exchange)));
+    const format = formatOf(exchange);
+    if (format > FORMAT_WITHOUT_ACCOUNTS)
+      this.writeAccountSection = captureAccountSection(exchange, orders, copy, format);
+    if (format > FORMAT_WITHOUT_CONTINUITY) this.writeContinuitySection = captureContinuitySection(exchange, copy);
+    const orderBytes = orders.table.count * RESERVED_PER_ORDER + exchange.orders.evictedIds.bytes;
+    this.writer = new ByteWriter(allocate((1 << 16) + orderBytes + ledgerBytes(exchange)));
     this.accountPlaces = new Int32Array(orders.accounts.names.length);
     this.places = new Int32Array(Math.ceil(orders.table.words.length / ORDER_WORDS));
   }
@@ -185,6 +193,7 @@ class SnapshotEncoder {
     // Every order must have been referenced exactly once, either in its book or in the list of closed orders.
     if (this.named !== orders.table.count)
       throw new Error(`the snapshot references ${this.named} orders, but the order book has ${orders.table.count}`);
+    if (this.writeContinuitySection !== undefined) yield* this.writeContinuitySection(writer);
     writer.bytes(settings.lastRestore);
     return writer.written();
   }

@@ -185,6 +185,10 @@ export class MemberAgent {
       return false;
     }
     if (mayRecoverQuorum(status, found)) {
+      if (isOpen && !store.isAdmitting) {
+        quorum.failPermanently('The accepted data loss requires skipping IDs, which a member does when it starts');
+        return false;
+      }
       this.options.log.warn({ member: id, last }, 'recovering from the lost quorum as the only voter');
       const logId = recoveredLogId(this.newId(), status);
       await registry.recordLog(logId);

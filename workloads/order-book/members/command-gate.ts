@@ -15,6 +15,8 @@ export interface GateView extends Omit<ClearanceView, 'needsCheck'> {
   /** The UID of the OrderBook. It is undefined while a restored Lease has no owner yet. */
   readonly ownerUid: string | undefined;
   readonly hasBackups: boolean;
+  /** The versions that the other members have reported, or undefined if some are unknown. */
+  readonly peerVersions?: readonly string[] | undefined;
   /** Whether the operator has accepted the removal of the backups, which needs consent if there is a standby. */
   readonly isBackupRemoved?: boolean;
   /** False if the Leases show that the order book has never been backed up. */
@@ -120,6 +122,14 @@ export class CommandGate {
   /** Returns the error for reads while the data may still be replaced by an earlier history. */
   readRejection(): CodedError | undefined {
     return this.isFirstStart && !this.clearance.isGranted ? firstStartError() : undefined;
+  }
+
+  get hasBackups(): boolean {
+    return this.view?.hasBackups ?? this.lineage.folders.length > 0;
+  }
+
+  hasOnlyPeersOf(version: string): boolean {
+    return this.view?.peerVersions?.every((other) => other === version) === true;
   }
 
   /** Resolves as soon as the gate accepts commands, before any client can send one. */

@@ -12,7 +12,7 @@ export interface GateLeases {
 
 export function gateView({ leader, backup, peers, runningPeers }: GateLeases): GateView {
   const directives = leaderDirectives.read(leader);
-  const { backupLease, bootstrappedFrom, isBackupRemoved, pause } = directives;
+  const { wanted = 1, backupLease, bootstrappedFrom, isBackupRemoved, pause } = directives;
   const { conflict } = backupReport.read(backup);
   const { fenceCheck: check, isFenced: isPresent, fenceLocation: location, failedRequests } = backupReport.read(backup);
   const hasBackedUp = backupReport.has(backup, 'range') || (check?.folders.length ?? 0) > 1;
@@ -25,6 +25,9 @@ export function gateView({ leader, backup, peers, runningPeers }: GateLeases): G
     isBootstrapped: bootstrappedFrom !== undefined || isFirstStartOf(peers),
     hasConflict: conflict?.type === 'HistoryLost' || conflict?.data !== undefined,
     hasStandby: runningPeers.some((peer) => memberReport.read(peer).knowsStandby === true),
+    // A Lease that could not be read may be that of any version.
+    peerVersions:
+      peers.length + 1 < wanted ? undefined : peers.flatMap((peer) => memberReport.read(peer).version ?? []),
     check,
     failedRequests: failedRequests ?? [],
     // A peer that a fence has stopped is cleared too, but the same report then stops this member.

@@ -1,4 +1,5 @@
 import { createConnection, type Socket } from 'node:net';
+import { createInterface } from 'node:readline';
 import { pipeline } from 'node:stream';
 import { followHello } from '../log/replicated/protocol.ts';
 
@@ -7,20 +8,27 @@ import { followHello } from '../log/replicated/protocol.ts';
  */
 export class LogReader {
   private readonly logSocket: string;
+  private readonly onArchived: (sequence: number) => void;
   private current: Socket | undefined;
 
   /** `logSocket` is the socket path of this member's Raft sidecar. */
-  constructor(logSocket: string) {
+  constructor(logSocket: string, onArchived: (sequence: number) => void) {
+    this.onArchived = onArchived;
     this.logSocket = logSocket;
   }
 
-  /** Streams all entries after entry `after` to `reader`. Data that the reader sends is discarded. */
+  /** Streams all entries after entry `after` to `reader`. The reader may send lines of the form `archived <sequence>`. */
   take(reader: Socket, after: number): void {
     this.current?.destroy();
     this.current = reader;
     const log = createConnection(this.logSocket);
     log.write(followHello(Number.isSafeInteger(after) && after > 0 ? after : 0));
-    reader.resume();
+    createInterface({ input: reader })
+      .on('line', (line) => {
+        const [, sequence] = /^archived (\d{1,16})$/.exec(line) ?? [];
+        if (sequence !== undefined) this.onArchived(Number(sequence));
+      })
+      .on('error', () => undefined);
     // When either socket closes, the pipeline closes the other.
     pipeline(log, reader, () => undefined);
   }

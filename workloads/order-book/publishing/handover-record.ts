@@ -1,6 +1,5 @@
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import type { Exchange } from '../exchange/exchange.ts';
-import { tradesOf } from '../exchange/trade-count.ts';
 import { laterVersion } from '../later-version.ts';
 
 export const HANDOVER_FORMAT = 1;
@@ -23,7 +22,7 @@ export interface Handover {
 const recordPath = (directory: string): string => `${directory}.handover.json`;
 
 export function bookPositionOf(exchange: Exchange): BookPosition {
-  return { sequence: exchange.sequence, trades: tradesOf(exchange) };
+  return { sequence: exchange.sequence, trades: exchange.tradeNumber };
 }
 
 /** Writes the record for the data directory, or removes it. The caller must sync the parent directory. */

@@ -10,7 +10,7 @@ import { logProgram } from '../../../test-harness/servers/replicated-log.ts';
 import type { BrokerServer } from '../../../test-harness/servers/server.ts';
 import { LONG_TAG } from '../../../test-harness/tier.ts';
 import { Archive } from '../backup/archive.ts';
-import { skipUnarchived } from '../backup/fencing/take-over.ts';
+import { continueHistory } from '../backup/continue-history.ts';
 import { recoverWith } from '../backup/recover.ts';
 import { restore } from '../backup/restore.ts';
 import { restoreInPlace } from '../backup/restore-in-place.ts';
@@ -84,7 +84,8 @@ function sites(kind: string) {
         await source.fence.acquire(`${own.history}-request`);
         const restored = await restore(source);
         await source.fence.nameSuccessor({ folder: own.path, sequence: restored.exchange.sequence });
-        return isPlanned ? restored : skipUnarchived(restored, 0);
+        continueHistory(restored.exchange, { unarchived: isPlanned ? undefined : {} });
+        return restored;
       };
       return (directory) =>
         recoverWith(() => recordHandover({ log, own, directory }, untilPromoted), source, directory);

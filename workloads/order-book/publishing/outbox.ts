@@ -4,7 +4,6 @@ import { errors } from '../errors.ts';
 import type { Exchange } from '../exchange/exchange.ts';
 import type { ExchangeListener } from '../exchange/listener.ts';
 import type { Trade } from '../exchange/trade.ts';
-import { tradesOf } from '../exchange/trade-count.ts';
 import { type Disk, type DiskFile, isDiskFull } from '../log/journal/disk.ts';
 import { OutboxBase, type OutboxBaseOptions } from './outbox-base.ts';
 import { OutboxQueue } from './outbox-queue.ts';
@@ -55,7 +54,7 @@ export class Outbox extends OutboxBase<OutboxOptions> {
 
   listen(exchange: Exchange): ExchangeListener {
     this.pending.clear();
-    this.queued = tradesOf(exchange);
+    this.queued = exchange.tradeNumber;
     this.written = this.queued;
     return { trade: (market, trade) => this.enqueue(market.number, trade) };
   }

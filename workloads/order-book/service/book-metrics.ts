@@ -80,12 +80,12 @@ function observeMarkets({ lastPrice, bestPrice, depth }: BookMetrics, { markets 
 }
 
 /** Returns a collect hook that advances the trade counter from each symbol's trade sequence number. */
-function tradesSince(metrics: BookMetrics, { markets }: Exchange): () => void {
+function tradesSince(metrics: BookMetrics, { markets, tradeIdFloor }: Exchange): () => void {
   const counted = new Map<string, number>();
   for (const [symbol, { tradeSequence }] of markets) counted.set(symbol, tradeSequence);
   return () => {
     for (const [symbol, { tradeSequence }] of markets) {
-      metrics.trades.inc({ symbol }, tradeSequence - (counted.get(symbol) ?? 0));
+      metrics.trades.inc({ symbol }, tradeSequence - (counted.get(symbol) ?? tradeIdFloor));
       counted.set(symbol, tradeSequence);
     }
   };

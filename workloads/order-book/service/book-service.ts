@@ -20,7 +20,7 @@ import {
   type Tracing,
   withScheme,
 } from '@sluice/kit';
-import type { Clock } from '@sluice/runtime/clock';
+import { type Clock, every } from '@sluice/runtime/clock';
 import { createRegistry, type Logger } from '@sluice/runtime/telemetry';
 import { Admission } from '../admission/admission.ts';
 import { checkBinanceNames } from '../api/binance/symbols.ts';
@@ -41,6 +41,7 @@ import { receiveRenewal } from '../members/renewal.ts';
 import type { BookMetrics } from '../metrics.ts';
 import type { PageMode } from '../page/routes.ts';
 import { Publication, type PublicationOptions, type PublicationReport } from '../publishing/publication.ts';
+import { ArchivedSequence } from './archived-sequence.ts';
 import { balanceCommands, checkBalances } from './balance-commands.ts';
 import { createBookMetrics, observeBook } from './book-metrics.ts';
 import { observeForAccessLog } from './command-access.ts';
@@ -52,6 +53,8 @@ import { createHttpApis } from './http-apis.ts';
 import type { BookConfig } from './symbols.ts';
 import { VolumeState } from './volume-state.ts';
 import { observeVolume, type VolumeUsage } from './volume-usage.ts';
+
+const UPGRADE_CHECK_MS = 1_000;
 
 type Registry = ReturnType<typeof createRegistry>;
 
@@ -68,6 +71,8 @@ export interface BookServiceOptions extends Pick<TimelineOptions, 'leaseTimeline
   readonly member?: MemberOptions | undefined;
   /** A startup check that is awaited after the store has loaded its data, and before anything is written or served. */
   readonly admit?: ((store: BookStore) => Promise<void>) | undefined;
+  /** How far the backups of a standalone book reach. A member learns that from the backup pod. */
+  readonly archived?: ArchivedSequence | undefined;
   readonly host: string;
   readonly port: number;
   /** The port of the metrics and health endpoints. If absent, they are not served. */
@@ -112,7 +117,10 @@ export interface MemberOptions {
    */
   readonly peers?: MemberPeers;
   /** Stops the order book from accepting commands, for example after a standby has been promoted. */
-  readonly gate?: Pick<CommandGate, 'attach' | 'rejection' | 'readRejection' | 'opened' | 'awaitRenewal'>;
+  readonly gate?: Pick<
+    CommandGate,
+    'attach' | 'rejection' | 'readRejection' | 'opened' | 'awaitRenewal' | 'hasBackups' | 'hasOnlyPeersOf'
+  >;
 }
 
 interface MemberPeers extends Pick<LeaderRoute, 'keys' | 'hostOf'> {
@@ -180,7 +188,8 @@ async function start(options: BookServiceOptions, health: Health, stopSteps: Shu
     await publication?.close();
   });
   stopsWith('publisher', () => publication?.stop());
-  await options.admit?.(store);
+  const check = async (): Promise<void> => options.admit?.(store);
+  await (store.admit?.(check) ?? check());
   // Fail now, and not when this member becomes the leader and can no longer apply the configuration.
   checkSymbols(store.exchange, config.symbols);
   checkBalances(store.exchange, config.balances);
@@ -201,7 +210,7 @@ async function start(options: BookServiceOptions, health: Health, stopSteps: Shu
   const { history, apiKeySecret, publicMarketData, page, hosts, leaseTimeline } = options;
   const { directory } = options.store;
   const route = leaderRoute(store, options.member?.peers, clock);
-  const { app, forwarding } = createHttpApis(
+  const { app, forwarding, onArchived } = createHttpApis(
     {
       ...shared,
       config: options.config,
@@ -214,6 +223,7 @@ async function start(options: BookServiceOptions, health: Health, stopSteps: Shu
       route,
       directory,
       gate: options.member?.gate,
+      archived: options.member?.gate === undefined ? options.archived : new ArchivedSequence(clock),
     },
     admission,
   );
@@ -226,13 +236,15 @@ async function start(options: BookServiceOptions, health: Health, stopSteps: Shu
   const reserve = (): void => store.exchange.reserve(options.maxOpenOrders);
   // Preallocate memory for open orders now, because orders are already waiting by the time a member becomes the leader.
   reserve();
+  const mayUpgrade = (): boolean => options.member?.gate?.hasOnlyPeersOf(version) ?? true;
+  const configure = (): Promise<void> => sequencer.submitAll(configuration(store.exchange, config, mayUpgrade()));
   await store.open({
     lead: async () => {
       // A paused or fenced leader must publish what it has, although it cannot commit its configuration.
       if (options.member?.gate?.rejection() !== undefined) await publication?.lead(store.exchange);
       await options.member?.gate?.opened();
       if (store.member?.leads === false) return;
-      await sequencer.submitAll(configuration(store.exchange, config));
+      await configure();
       await sequencer.submitAll(delistingCommands(store.exchange, config, clock.now()));
       await sequencer.submitAll(balanceCommands(store.exchange, config.balances, clock.now()));
       reserve();
@@ -245,7 +257,13 @@ async function start(options: BookServiceOptions, health: Health, stopSteps: Shu
     applied: () => sequencer.announce(),
   });
   const stopSweeps = sweepExpired(clock, store.exchange, sequencer);
+  // The last member of a rolling update restarts after the leader has applied its configuration.
+  const stopUpgrades = every(clock, UPGRADE_CHECK_MS, () => {
+    const isDue = !store.exchange.isUpgraded && store.member?.leads === true && mayUpgrade();
+    if (isDue) configure().catch((error) => log.debug({ err: error }, 'cannot upgrade the log yet; retrying'));
+  });
   stopsWith('orders', () => {
+    stopUpgrades();
     stopSweeps();
     return sequencer.stop();
   });
@@ -270,7 +288,7 @@ async function start(options: BookServiceOptions, health: Health, stopSteps: Shu
   if (member?.peers !== undefined) {
     const { gate } = member;
     const onTunnel = binary?.takeTunnel;
-    const reader = new LogReader(member.logSocket);
+    const reader = new LogReader(member.logSocket, onArchived);
     const onReader = (socket: Socket, after: number): void => reader.take(socket, after);
     const peerPort = await openPeerPort(app, {
       ...{ host, registry, onReader },

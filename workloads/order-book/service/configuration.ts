@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { isSameDecimal } from '@sluice/contract';
 import { CodedError } from '@sluice/kit';
 import { errors } from '../errors.ts';
@@ -8,15 +9,18 @@ import type { BookConfig } from './symbols.ts';
 
 /** The number of closed orders that are retained, together with their client order IDs. */
 const CLOSED_ORDERS_KEPT = 100_000;
+/** How long a retry is recognized even if its order is no longer retained. */
+const RETRY_MS = 60_000;
 
 /**
  * Returns the commands that update the configuration in the journal to match the file. Throws SLUICE_SYMBOL_CHANGED if
- * a symbol's tick size or lot size differs from the one in the journal.
+ * a symbol's tick size or lot size differs from the one in the journal. `mayUpgrade` is false while another member may
+ * run the previous release.
  */
-export function configuration(exchange: Exchange, config: Omit<BookConfig, 'auth'>): Command[] {
+export function configuration(exchange: Exchange, config: Omit<BookConfig, 'auth'>, mayUpgrade = true): Command[] {
   return [
     ...symbolCommands(exchange, config.symbols),
-    ...limitCommands(exchange, config),
+    ...limitCommands(exchange, config, mayUpgrade),
     ...riskCommands(exchange, config),
   ];
 }
@@ -57,13 +61,19 @@ function symbolCommands(exchange: Exchange, symbols: readonly SymbolConfig[]): C
   });
 }
 
-function limitCommands(exchange: Exchange, { limits, accounts }: Omit<BookConfig, 'auth'>): Command[] {
+function limitCommands(
+  exchange: Exchange,
+  { limits, accounts }: Omit<BookConfig, 'auth'>,
+  mayUpgrade: boolean,
+): Command[] {
   const { maxOrdersPerAccount } = limits;
-  const current = exchange.limits;
-  const commands: Command[] = [];
-  if (current.maxOrdersPerAccount !== maxOrdersPerAccount || current.closedOrdersKept !== CLOSED_ORDERS_KEPT) {
-    commands.push({ kind: 'limits', maxOrdersPerAccount, closedOrdersKept: CLOSED_ORDERS_KEPT });
-  }
+  const isUpgraded = mayUpgrade || exchange.isUpgraded;
+  const wanted = {
+    maxOrdersPerAccount,
+    closedOrdersKept: CLOSED_ORDERS_KEPT,
+    ...(isUpgraded && { retryMs: RETRY_MS }),
+  };
+  const commands: Command[] = isDeepStrictEqual(exchange.limits, wanted) ? [] : [{ kind: 'limits', ...wanted }];
   const { maxOrders: known } = exchange.risk;
   for (const account of new Set([...known.keys(), ...(accounts?.keys() ?? [])])) {
     const maxOrders = accounts?.get(account)?.maxOrders ?? 0;

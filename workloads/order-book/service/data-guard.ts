@@ -3,6 +3,7 @@ import { CodedError } from '@sluice/kit';
 import { type Clock, pause } from '@sluice/runtime/clock';
 import { type KubeClient, Lease } from '@sluice/runtime/kube';
 import type { Logger } from '@sluice/runtime/telemetry';
+import { continueHistory } from '../backup/continue-history.ts';
 import { errors } from '../errors.ts';
 import type { BookStore } from '../log/book-store.ts';
 import type { PodAdmission } from './pod-admission.ts';
@@ -24,7 +25,7 @@ export interface DataGuardOptions {
 }
 
 /** The parts of a store that the guard reads. */
-export type GuardedStore = Pick<BookStore, 'member'> & {
+export type GuardedStore = Pick<BookStore, 'member' | 'rewrite'> & {
   readonly exchange: Pick<BookStore['exchange'], 'sequence'>;
   readonly log: Pick<BookStore['log'], 'failure'>;
 };
@@ -39,7 +40,10 @@ const UNKNOWN = Number.POSITIVE_INFINITY;
 /** The sequence number that the data must reach, according to the leader Lease. */
 function requiredSequence(lease: Lease): number {
   if (isRestoreUnverified(lease.metadata)) return UNKNOWN;
-  if (isLossAccepted(lease.metadata.annotations)) return 0;
+  return isLossAccepted(lease.metadata.annotations) ? 0 : acknowledgedSequence(lease);
+}
+
+function acknowledgedSequence(lease: Lease): number {
   return Number(leaderReport.read(lease).sequence ?? leaderDirectives.read(lease).expectedSequence ?? 0);
 }
 
@@ -53,6 +57,9 @@ export class DataGuard {
   private required: number | undefined;
   /** The last sequence number at startup, if it has yet to be checked because the leader Lease was unreadable. */
   private unchecked: { readonly sequence: number; readonly isReplicated: boolean } | undefined;
+
+  /** The leader Lease, while it shows an accepted data loss after which no leader has served yet. */
+  private acceptedLoss: Lease | undefined;
 
   private constructor(options: DataGuardOptions) {
     this.options = options;
@@ -69,20 +76,28 @@ export class DataGuard {
   }
 
   /**
-   * Resolves when the store has every command that the leader Lease requires, or a user has accepted the data loss.
+   * Resolves when the store has every command that the leader Lease requires, or has skipped the IDs of an accepted loss.
    * Until then, a follower catches up, and a leader records its last sequence number in the Lease. If the Lease is
    * unreadable, only a restarted container with data continues, because a new pod may have a restored volume.
    */
   async admit(store: GuardedStore): Promise<void> {
     const { clock, log, admission, hasOwnLog = () => true } = this.options;
+    // A user may have accepted a loss while this member waited to be elected.
+    if (store.member?.leads === true) await this.read();
     if (this.required === undefined && store.exchange.sequence > 0 && admission?.hasPassed !== false) {
       this.unchecked = { sequence: store.exchange.sequence, isReplicated: store.member !== undefined };
       return;
     }
     let readAtMs = clock.monotonic();
     let isLogged = false;
-    while (!hasOwnLog() || store.exchange.sequence < (this.required ?? UNKNOWN)) {
+    const mustSkipIds = (): boolean => this.acceptedLoss !== undefined && store.rewrite !== undefined;
+    while (!hasOwnLog() || mustSkipIds() || store.exchange.sequence < (this.required ?? UNKNOWN)) {
       if (store.log.failure !== undefined) throw store.log.failure;
+      // The followers wait until the leader has reported the new timeline.
+      if (mustSkipIds() && hasOwnLog() && store.member?.leads === true) {
+        await this.skipLostIds(store, this.acceptedLoss as Lease);
+        break;
+      }
       await pause(clock, CATCH_UP_MS);
       if (clock.monotonic() - readAtMs < REREAD_MS) continue;
       const lease = await this.read();
@@ -117,6 +132,13 @@ export class DataGuard {
     return undefined;
   }
 
+  private async skipLostIds(store: GuardedStore, lease: Lease): Promise<void> {
+    const nowMs = this.options.clock.now();
+    const { activeAtMs = nowMs } = leaderReport.read(lease);
+    const unarchived = { floor: acknowledgedSequence(lease), silentMs: nowMs - activeAtMs };
+    await store.rewrite?.((exchange) => continueHistory(exchange, { unarchived }));
+  }
+
   /**
    * Records in the leader Lease that the last command on this member's volume is `sequence`. A failed write is retried
    * after the next read.
@@ -142,6 +164,7 @@ export class DataGuard {
     if (lease === undefined) log.warn({ lease: name }, 'waiting for the leader Lease to be created');
     else this.options.onLeaderLease?.(lease);
     const required = lease === undefined ? UNKNOWN : requiredSequence(lease);
+    this.acceptedLoss = isLossAccepted(lease?.metadata.annotations) && required === 0 ? lease : undefined;
     this.required = Math.min(required, this.required ?? required);
     return lease;
   }

@@ -19,6 +19,7 @@ import { KeyVerifier } from '../api/keys/key-verifier.ts';
 import { RootSecret } from '../api/keys/root-secret.ts';
 import { addKeyRoutes } from '../api/keys/routes.ts';
 import { monitorRootSecret } from '../api/keys/secret-monitor.ts';
+import { openPeerChannel } from '../api/private/peers.ts';
 import { isRepeatable } from '../api/repeatable.ts';
 import { addRoutes } from '../api/rest/routes.ts';
 import { addMarketData } from '../api/streams/market-data.ts';
@@ -31,12 +32,15 @@ import { LeaderSequence } from '../members/forwarding/leader-sequence.ts';
 import { VolumeFile } from '../members/volume-file.ts';
 import { addPageRoutes, type PageMode } from '../page/routes.ts';
 import type { Publication } from '../publishing/publication.ts';
+import type { ArchivedSequence } from './archived-sequence.ts';
 import type { BookConfig } from './symbols.ts';
 
 interface HttpApis {
   readonly app: FastifyInstance;
   /** Undefined unless the book has a route to other members. */
   readonly forwarding: Forwarding | undefined;
+  /** Takes a report of the backup pod, which reads from only one member, and passes it on to the others. */
+  readonly onArchived: (sequence: number) => void;
 }
 
 interface HttpApisOptions extends Omit<ServiceOptions, 'name'>, Pick<TimelineOptions, 'leaseTimeline'> {
@@ -49,7 +53,8 @@ interface HttpApisOptions extends Omit<ServiceOptions, 'name'>, Pick<TimelineOpt
   readonly apiKeySecret: string | undefined;
   readonly publicMarketData: boolean | undefined;
   readonly page: PageMode | undefined;
-  readonly gate?: Pick<CommandGate, 'readRejection'> | undefined;
+  readonly gate?: Pick<CommandGate, 'readRejection' | 'hasBackups'> | undefined;
+  readonly archived: ArchivedSequence | undefined;
 }
 
 /** Anonymous clients have their own WebSocket connections and waiting requests, which must fit beside the others. */
@@ -98,7 +103,11 @@ export function createHttpApis(options: HttpApisOptions, admission: Admission): 
   if (store.log.barrier !== undefined || publication?.hasEvents || history !== undefined)
     addFreshReads(app, reads, secured);
   const gateway = createOrderGateway(admission);
-  const shared = { clock, log, exchange, sequencer, listed, history, keys, gateway, leaseTimeline };
+  const { archived, gate } = options;
+  // A member of release 1.0.0 would not pass on the reports of the backup pod.
+  const hasBackups = (): boolean => gate === undefined || (gate.hasBackups && exchange.isUpgraded);
+  const untilArchived = () => (hasBackups() ? archived?.reach(exchange.irreversibleThrough) : undefined);
+  const shared = { clock, log, exchange, sequencer, listed, history, keys, gateway, leaseTimeline, untilArchived };
   addRoutes(app, {
     ...shared,
     store,
@@ -111,7 +120,13 @@ export function createHttpApis(options: HttpApisOptions, admission: Admission): 
   const firstSequence = firstMessage(store, clock);
   const armedFile = new VolumeFile(join(directory, 'cancel-on-disconnect.json'));
   addMarketData(app, { ...shared, registry, auth, accessLog, armedFile, peers, firstSequence });
-  return { app, forwarding };
+  const advance = ({ sequence }: { readonly sequence: number }): void => archived?.advance(sequence);
+  const broadcast = openPeerChannel(app, { clock, peers }, '/peers/archived', advance);
+  const onArchived = (sequence: number): void => {
+    advance({ sequence });
+    void broadcast({ sequence });
+  };
+  return { app, forwarding, onArchived };
 }
 
 /** An empty or outdated book would tell clients that their orders are gone. A follower may learn of the start late. */

@@ -87,7 +87,12 @@ export class EventsTask implements Task {
     const outcome = await database.update(async (writer, state) => {
       // A rewind, or a failover of the database, has removed commands.
       if (this.stored !== undefined && isBefore(cursorOf(state), this.stored)) return 'behind';
-      if (restore && !state.restores.some(({ sequence }) => sequence === restore.sequence)) return restore;
+      if (restore && !state.restores.some(({ sequence }) => sequence === restore.sequence)) {
+        // The history may be the only record that is left, so only a user deletes all of it.
+        const hasLostAll = restore.toSequence === 0 && (state.last_command ?? 0) > 0;
+        if (hasLostAll) throw new CodedError(historyErrors.differs, 'The order book has started over without data.');
+        return restore;
+      }
       const changes = await appendEvents(writer, state, batches, options);
       const hasCaughtUp = !isBefore(parsePosition(batches.at(-1)?.through ?? '0'), cursorOf(state));
       const own = {

@@ -1,5 +1,5 @@
 import { Archive, type Progress } from '../../order-book/backup/archive.ts';
-import { skipUnarchived } from '../../order-book/backup/fencing/take-over.ts';
+import { continueHistory } from '../../order-book/backup/continue-history.ts';
 import { restore } from '../../order-book/backup/restore.ts';
 import { restoreInPlace } from '../../order-book/backup/restore-in-place.ts';
 import { MemoryTarget } from '../../order-book/backup/testing/memory-target.ts';
@@ -7,7 +7,6 @@ import { ByteWriter } from '../../order-book/exchange/bytes.ts';
 import { type Command, writeCommand } from '../../order-book/exchange/command.ts';
 import { Exchange } from '../../order-book/exchange/exchange.ts';
 import { btc, eth, listing, place } from '../../order-book/exchange/testing/command-flow.ts';
-import { tradesOf } from '../../order-book/exchange/trade-count.ts';
 import { encodeHeader } from '../../order-book/log/journal/frame.ts';
 import { encodeExchange } from '../../order-book/log/snapshot.ts';
 import { createTradeView, type PublishedTrade } from '../../order-book/publishing/trade-message.ts';
@@ -27,7 +26,7 @@ export class ArchivedBook {
     const view = createTradeView([btc, eth], exchange.lastRestore);
     if (exchange.sequence === 0) for (const command of listing) exchange.apply(command, 1);
     exchange.listeners.push({
-      trade: ({ number: symbol }, trade) => this.published.push(view(tradesOf(exchange), { symbol, trade })),
+      trade: ({ number: symbol }, trade) => this.published.push(view(exchange.tradeNumber, { symbol, trade })),
     });
   }
 
@@ -45,7 +44,8 @@ export class ArchivedBook {
 
   /** Returns the book of an unplanned promotion that has lost the commands after `toSequence`. It has no snapshot yet. */
   async promote(toSequence: number): Promise<ArchivedBook> {
-    const { exchange } = skipUnarchived(await restore(this.archive, { toSequence }), 0);
+    const { exchange } = await restore(this.archive, { toSequence });
+    continueHistory(exchange, { unarchived: {} });
     return new ArchivedBook(exchange, this.target, this.timeline + 1);
   }
 

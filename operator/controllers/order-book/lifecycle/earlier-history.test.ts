@@ -66,7 +66,7 @@ describe('an order book is deleted with its volumes on purpose, and applied agai
     await user.remove(east, { withVolumes: true });
     await user.reapply(east);
     await reaches(east, 'EarlierHistory');
-    record.acceptedLoss(east);
+    record.requestedNewHistory(east);
     await user.annotate(east, kind === 'always' ? { [KEY]: 'new/always' } : offered(east, 'new'));
     await serves(east);
     expect(sequenceAt(east)).toBeLessThan(10);
@@ -101,7 +101,6 @@ test('spec.bootstrap stays in the manifest, and the restored book is lost and ap
   const { target, encryption } = backup;
   const bootstrap = { recovery: { orderBookName: 'spot', uid, target, encryption } };
   await user.remove(east, { withVolumes: true });
-  record.acceptedLoss(east);
   await user.reapply(east, (spec) => ({ ...spec, bootstrap }) as OrderBookSpec);
   await serves(east);
   await until(() => east.book?.status?.backup !== undefined);
@@ -212,7 +211,7 @@ test('spec.bootstrap names a history that was continued, and the backup prefix i
   await user.reapply(east, (spec) => ({ ...spec, bootstrap, backup: moved }) as OrderBookSpec);
   await until(() => east.condition('Ready')?.message.includes('SLUICE_BACKUP_OWNERSHIP') === true);
   expect(east.kubelet.members).toEqual([]);
-  record.acceptedLoss(east);
+  record.requestedNewHistory(east);
   await user.annotate(east, offered(east, 'new'));
   await serves(east);
 });
@@ -223,7 +222,7 @@ test('a rebuild can continue either of two unrelated histories of its name', opt
   await user.remove(east, { withVolumes: true });
   await user.reapply(east);
   await reaches(east, 'EarlierHistory');
-  record.acceptedLoss(east);
+  record.requestedNewHistory(east);
   await user.annotate(east, offered(east, 'new'));
   await until(() => east.book?.status?.backup !== undefined);
   await user.remove(east, { withVolumes: true });

@@ -260,22 +260,16 @@ test('a book that is deleted while its StatefulSet is replaced leaves no member 
 });
 
 describe('a book without data is fenced by a promotion that does not finish', options, () => {
-  async function interruptPromotion(isLossAccepted: boolean) {
+  async function interruptPromotion() {
     const sites = await startSites();
     const { user, world, east, west, act, promote, until, reaches, createStandby } = sites;
     await createStandby();
     await act(east, 'lose a volume');
     await reaches(east, 'DataLost');
-    const [, key = '', incident = ''] =
-      /(\S+accept-data-loss)=(\S+)/.exec(east.condition('Ready')?.message ?? '') ?? [];
     await promote(west);
     await until(() => world.target.fenced.length > 0);
     west.rebuild();
     await reaches(east, 'Fenced');
-    if (isLossAccepted) {
-      await user.annotate(east, { [key]: incident });
-      await until(() => east.kubelet.members[0]?.volume.log !== undefined);
-    }
     await sites.wait(20);
     await followRemedy(user, east);
     await reaches(east, 'FenceMissing');
@@ -283,15 +277,9 @@ describe('a book without data is fenced by a promotion that does not finish', op
   }
 
   test('it offers to restore the backups, and not to start empty under the fence', async () => {
-    const { user, east, serves } = await interruptPromotion(false);
+    const { user, east, serves } = await interruptPromotion();
     await followRemedy(user, east);
     await serves(east);
-  });
-
-  test('it offers no restore to command 0 after the loss was accepted', async () => {
-    const { user, east, reaches } = await interruptPromotion(true);
-    await followRemedy(user, east);
-    await reaches(east, 'EarlierHistory');
   });
 });
 

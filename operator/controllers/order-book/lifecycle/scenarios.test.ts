@@ -275,8 +275,8 @@ describe('remedies', options, () => {
       await serves(east);
       await wait(20);
     }
-    // The undo skips the first promoted book's range, 1, and one more for its unarchived commands.
-    expect(firstIds.map((id) => Math.floor(id / 1e10))).toEqual([1, 4]);
+    // The undo skips ten billion beyond the first promoted book's last archived command, and so continues in range 2.
+    expect(firstIds.map((id) => Math.floor(id / 1e10))).toEqual([1, 3]);
   });
 
   test("the status has a remedy for a standby's fixed volume, and reports the commands that only a fenced book has", async () => {

@@ -52,6 +52,8 @@ interface Loss {
   /** The ID of the surviving member from whose log the order book would continue. */
   readonly survivor?: string;
   readonly lostAfter?: bigint;
+  /** The last command that the surviving member has applied. */
+  readonly survivorSequence?: bigint;
 }
 
 const LOST_DURING_RESTORE = {
@@ -88,7 +90,7 @@ export function assessData(inputs: Inputs): DataState {
   const found = lostVoters(observed) ?? shortVolume(book, lease, acknowledged, restored !== undefined);
   if (found === undefined) return { stop: undefined, timeline, annotations };
   const isRestoring = known === undefined && book.spec.bootstrap !== undefined;
-  const loss = isRestoring ? { ...found, ...LOST_DURING_RESTORE } : found;
+  const loss = isRestoring ? { ...found, ...LOST_DURING_RESTORE } : unlessArchived(found, observed, timeline);
   const { uid = '' } = restored?.metadata ?? {};
   // The same backup can be restored twice, so the incident of a restore also names the Lease.
   const incident = [timeline, acknowledged, ...(restored === undefined ? [] : [uid.slice(0, 8)])].join('-');
@@ -106,6 +108,16 @@ export function assessData(inputs: Inputs): DataState {
   const advice = isRestoring ? [loss.cause] : ofData;
   const message = truncateMessage([...advice, ...waysToContinue(book, loss, incident)].join(' '));
   return { stop: { reason: loss.reason, message }, lostAfter: loss.lostAfter, timeline, annotations };
+}
+
+/** Continuing with less than the backups hold would forget acknowledged withdrawals and revocations. */
+function unlessArchived(loss: Loss, { book }: Inputs, timeline: number): Loss {
+  const { uid, lastSequence } = book.status?.backup ?? {};
+  const kept = loss.lostAfter ?? loss.survivorSequence;
+  const hasBackups = book.spec.backup !== undefined && uid === historyUid(book, timeline) && isNumber(lastSequence);
+  if (!hasBackups || kept === undefined || BigInt(lastSequence) <= kept) return loss;
+  const cause = `${loss.cause} The backups reach command ${lastSequence}. Only if they cannot be restored, remove spec.backup to accept the loss.`;
+  return { ...loss, cause, outcome: undefined };
 }
 
 /** A member that was scaled away leaves its Lease behind, but has no pod from which the order book could continue. */
@@ -192,7 +204,7 @@ function lostVoters({ book, lease, members }: Inputs): Loss | undefined {
     return { reason: 'QuorumLost', cause: `${cause} ${waiting}`, outcome: undefined };
   }
   const outcome = `continue from ${best?.metadata.name}, which may lack the latest orders`;
-  return { reason: 'QuorumLost', cause, outcome, survivor };
+  return { reason: 'QuorumLost', cause, outcome, survivor, survivorSequence: memberReport.read(best).sequence ?? 0n };
 }
 
 /** Returns the member IDs of the voters. */

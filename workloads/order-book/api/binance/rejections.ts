@@ -66,6 +66,7 @@ const BINANCE_MAPPINGS: Readonly<Record<CommandRejection, BinanceMapping>> = {
   invalidClientOrderId: -1100,
   invalidAccount: -2014,
   duplicateClientOrderId: [-2010, 'Duplicate order sent.'],
+  alreadyPlaced: [-2010, 'Duplicate order sent.'],
   wouldMatch: [-2010, 'Order would immediately match and take.'],
   wouldTrigger: [-2010, 'Order would trigger immediately.'],
   halted: CLOSED,

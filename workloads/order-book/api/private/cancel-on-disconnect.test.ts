@@ -44,7 +44,7 @@ function member(role: { leads: boolean; leader: string }, armedFile?: CancelerOp
     }
   };
   hear(1, 'a');
-  return { apply, canceler, sequencer, hear, tick, open: () => exchange.orders.openIds('a') };
+  return { exchange, apply, canceler, sequencer, hear, tick, open: () => exchange.orders.openIds('a') };
 }
 
 test('the leader cancels when a member becomes unresponsive, and ignores an outdated announcement', async () => {
@@ -55,6 +55,18 @@ test('the leader cancels when a member becomes unresponsive, and ignores an outd
   expect(open()).toHaveLength(1);
   await tick(1);
   expect(open()).toEqual([]);
+});
+
+test('the leader journals which accounts are armed, once every member can read that', async () => {
+  const { exchange, apply, hear, tick } = member({ leads: true, leader: 'own' });
+  await tick(1);
+  expect([...exchange.armed]).toEqual([]);
+  apply({ kind: 'limits', ...exchange.limits, retryMs: 60_000 });
+  await tick(1);
+  expect([...exchange.armed]).toEqual(['a']);
+  hear(2);
+  await tick(2);
+  expect([...exchange.armed]).toEqual([]);
 });
 
 test('a disconnect outlasts any time without a leader', async () => {

@@ -37,6 +37,7 @@ export class Canceler {
   private readonly due = new Map<string, Due>();
   private saved = Promise.resolve();
   private isCanceling = false;
+  private isJournaling = false;
   private isClosed = false;
 
   constructor(options: CancelerOptions) {
@@ -63,6 +64,7 @@ export class Canceler {
     this.armed = armed;
     for (const account of lost) this.addDue(account);
     if (lost.length > 0) void this.cancelDue();
+    void this.journalArmed();
     return this.save();
   }
 
@@ -89,6 +91,23 @@ export class Canceler {
   async close(): Promise<void> {
     this.isClosed = true;
     await Promise.allSettled([this.saved]);
+  }
+
+  /** Keeps the accounts in the log too, because a restore has only the backups. After a failure, the next tick retries. */
+  private async journalArmed(): Promise<void> {
+    const { exchange, sequencer, member } = this.options;
+    if (this.isJournaling || this.isClosed || !exchange.isUpgraded || member?.().leads === false) return;
+    const wanted = new Set([...this.armed, ...this.due.keys()]);
+    const changed = [...wanted, ...exchange.armed].filter((one) => wanted.has(one) !== exchange.armed.has(one));
+    if (changed.length === 0) return;
+    this.isJournaling = true;
+    const commands = changed.map((account) => ({ kind: 'armed', account, isArmed: wanted.has(account) }) as const);
+    const isJournaled = await sequencer.submitAll(commands).then(
+      () => true,
+      () => false,
+    );
+    this.isJournaling = false;
+    if (isJournaled) await this.journalArmed();
   }
 
   /** Cancels the orders that are due, if this member is the leader. After a failure, the next tick tries again. */

@@ -6,7 +6,7 @@ import * as Type from 'typebox';
 import { parsePrice } from '../../admission/order-request.ts';
 import { marketOf, rejectionError } from '../../admission/rejections.ts';
 import { errors } from '../../errors.ts';
-import type { Command, PhaseName } from '../../exchange/command.ts';
+import { type Command, isIrreversible, type PhaseName } from '../../exchange/command.ts';
 import type { Exchange, Outcome } from '../../exchange/exchange.ts';
 import type { Sequencer } from '../../log/sequencer.ts';
 import { MAX_PRICE } from '../../matching/ladder.ts';
@@ -26,6 +26,8 @@ export interface AdminRoutesOptions {
   readonly exchange: Exchange;
   readonly sequencer: Sequencer;
   readonly secured: boolean;
+  /** Resolves when no restore can undo the withdrawals and revocations so far. Rejects with SLUICE_OUTCOME_UNKNOWN. */
+  readonly untilArchived?: (() => Promise<void> | undefined) | undefined;
 }
 
 const closed = { additionalProperties: false } as const;
@@ -183,15 +185,18 @@ type AdminCommand = Extract<Command, { kind: 'phase' | 'band' | 'kill' | 'transf
 
 /** Submits and logs an administrator's command. Rejects with a coded error if the command has no effect. */
 export async function administer(
-  { sequencer, log }: AdminRoutesOptions,
+  { sequencer, log, untilArchived }: AdminRoutesOptions,
   request: CommandRequest,
   command: AdminCommand,
 ): Promise<Extract<Outcome, { kind: 'configured' }>> {
   const outcome = await sequencer.submit(command);
+  // These commands can stop trading or move funds, so log them with the caller at warn level, which is enabled by default.
+  if (outcome.kind === 'configured')
+    log.warn({ command, by: request.caller?.subject ?? request.ip ?? 'admin socket' }, 'administrative command');
+  // A rejection waits too, because it may be final, or may report the effect of an earlier attempt.
+  if (isIrreversible(command)) await untilArchived?.();
   if (outcome.kind === 'rejected') throw rejectionError(outcome);
   if (outcome.kind !== 'configured')
     throw new Error(`the administrative command "${command.kind}" unexpectedly returned an order`);
-  // These commands can stop trading or move funds, so log them with the caller at warn level, which is enabled by default.
-  log.warn({ command, by: request.caller?.subject ?? request.ip ?? 'admin socket' }, 'administrative command');
   return outcome;
 }

@@ -4,7 +4,7 @@ import type { FastifyInstance } from 'fastify';
 import * as Type from 'typebox';
 import { commaAdvice, parseTime } from '../../admission/order-request.ts';
 import { ledgerOf } from '../../admission/rejections.ts';
-import { errors } from '../../errors.ts';
+import { errors, hasCode } from '../../errors.ts';
 import type { Exchange } from '../../exchange/exchange.ts';
 import type { Asset } from '../../exchange/ledger/asset.ts';
 import { isWideTransfer, type TransferCommand } from '../../exchange/ledger/commands.ts';
@@ -75,6 +75,7 @@ export function addTransferRoutes(app: FastifyInstance, options: AdminRoutesOpti
           errors.unknownAsset,
           errors.invalidAmount,
           errors.insufficientFunds,
+          errors.accountBlocked,
           errors.supplyTooLarge,
           errors.duplicateTransferId,
           errors.transferTooOld,
@@ -89,8 +90,12 @@ export function addTransferRoutes(app: FastifyInstance, options: AdminRoutesOpti
     async (request, reply) => {
       rejectInvalidTransfer(request);
       const command = commandOf(request.body, options);
-      rejectIfFinal(options.exchange.ledger, command);
-      const outcome = await administer(options, request, command);
+      const rejection = finalRejectionOf(options.exchange.ledger, command);
+      if (rejection !== undefined) {
+        if (command.type === 'withdrawal') await options.untilArchived?.();
+        throw rejection;
+      }
+      const outcome = await administer(options, request, command).catch(explainBlock);
       const { transfer, repeated, balance } = outcome.transferred as Transferred;
       reply.code(repeated ? 200 : 201);
       return { ...transferView(transfer, balance.asset), balance: balanceView(balance) };
@@ -107,21 +112,32 @@ export function addTransferRoutes(app: FastifyInstance, options: AdminRoutesOpti
       },
       config: {
         scope: ADMIN_SCOPE,
-        errors: [errors.balancesDisabled, errors.transferNotFound, errors.transferTooOld],
+        errors: [errors.balancesDisabled, errors.transferNotFound, errors.transferTooOld, errors.outcomeUnknown],
         readsOrders: true,
       },
     },
-    async ({ params, query }) =>
-      lookUp(ledgerOf(options.exchange), params.id, parseCreatedTime(query.createdTime, options.clock.now())),
+    async ({ params, query }) => {
+      const ledger = ledgerOf(options.exchange);
+      const outcome = lookUp(ledger, params.id, parseCreatedTime(query.createdTime, options.clock.now()));
+      if (ledger.transfers.recent.get(params.id)?.type !== 'deposit') await options.untilArchived?.();
+      return outcome;
+    },
   );
 }
 
+function explainBlock(error: unknown): never {
+  if (!hasCode(error, errors.accountBlocked)) throw error;
+  const message =
+    'A restore has undone withdrawals of this account, so it can make no new one. Send those again with their original IDs and "final":false, as the report of the restore lists them. Then unblock the account, and use a new ID.';
+  throw new CodedError(errors.accountBlocked, message);
+}
+
 /** The ledger would reject it too, but with a message whose cause may no longer apply. */
-function rejectIfFinal({ transfers }: Ledger, command: TransferCommand): void {
+function finalRejectionOf({ transfers }: Ledger, command: TransferCommand): CodedError | undefined {
   const known = transfers.find(command.id);
-  if (known === undefined || known.outcome === 'applied' || !known.hasTerms(command)) return;
+  if (known === undefined || known.outcome === 'applied' || !known.hasTerms(command)) return undefined;
   const message = `This transfer was finally rejected at ${new Date(known.timeMs).toISOString()}. To try again, use a new ID.`;
-  throw new CodedError(errors[known.outcome], message);
+  return new CodedError(errors[known.outcome], message);
 }
 
 function lookUp({ transfers, assets }: Ledger, id: string, createdMs: number | undefined): object {

@@ -7,9 +7,11 @@ import { createCommand, integer, UsageError } from '@sluice/kit';
 import { encodeTimeline, recoveryOffset, timelineFile } from '../../log/timeline-file.ts';
 import { type HistoryFilter, listHistories, requireHistories, selectHistory } from '../histories.ts';
 import { archiveOf, type LocationFlags, type TargetFlags, targetOf } from '../location.ts';
+import { linksFrom } from '../protected-restore.ts';
 import { readReport, recover } from '../recover.ts';
 import { STANDALONE_REMEDIES } from '../restore-warnings.ts';
 import { userCredentials, userProfile } from '../s3/credentials.ts';
+import { recordOrigin } from '../standalone/own-history.ts';
 import type { Target } from '../target.ts';
 import { runBackupProgram } from './failure.ts';
 import { addLocation } from './options.ts';
@@ -49,7 +51,10 @@ async function restore(flags: LocationFlags & { data: string; toSequence?: numbe
   const target = await openTarget(flags);
   const archive = archiveOf(target, flags, await selectHistory(target, flags));
   console.error(`Restoring ${archive.description}…`);
+  const current = (await linksFrom(archive)).at(-1)?.archive ?? archive;
+  const { end } = await current.contents();
   const { sequence } = await recover(archive, data, { ...limit, remedies: STANDALONE_REMEDIES });
+  await recordOrigin(data, current.history, end);
   await writeFile(timelineFile(data), encodeTimeline(1 + recoveryOffset(randomUUID())), { flush: true });
   console.log(`${await readReport(data)}Restored the commands up to ${sequence} to ${data}.`);
 }

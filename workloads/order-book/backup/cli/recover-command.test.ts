@@ -10,7 +10,7 @@ import { place } from '../../exchange/testing/command-flow.ts';
 import { disk } from '../../log/journal/disk.ts';
 import { replayDirectory } from '../../log/replay.ts';
 import { Sequencer } from '../../log/sequencer.ts';
-import { digest, encodeExchange } from '../../log/snapshot.ts';
+import { encodeExchange } from '../../log/snapshot.ts';
 import { Store } from '../../log/store.ts';
 import { restoreInPlace } from '../restore-in-place.ts';
 import { BackupRig, keyring } from '../testing/backup-rig.ts';
@@ -72,7 +72,7 @@ test('a restore reports its result, and reports it again after the book has run 
   const expected = { uid: 'uid-1', sequence: 4, time: '2026-01-01T00:00:20.000Z' };
   expect(result()).toEqual(expected);
   const { exchange } = await replayDirectory({ disk, directory: flags.data, warn: () => undefined });
-  expect(digest(exchange)).toBe(rig.ledger.get(4));
+  expect({ open: exchange.orders.openIds('a'), to: exchange.lastRestore?.toSequence }).toEqual({ open: [3, 4], to: 4 });
   for (const name of ['result', 'backups', 'volume/data']) rmSync(path(name), { recursive: true });
   mkdirSync(path('volume', 'log'));
   writeFileSync(path('volume', 'log', 'member.json'), '{}');

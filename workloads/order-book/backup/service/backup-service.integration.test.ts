@@ -1,6 +1,8 @@
+import { execFile } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { backupKeys, quorumKeys } from '@sluice/contract';
 import { createProcessKey, openLog, openRenewal } from '@sluice/kit';
 import { systemClock } from '@sluice/runtime/clock';
@@ -14,6 +16,7 @@ import { Store } from '../../log/store.ts';
 import { CommandGate } from '../../members/command-gate.ts';
 import { sendRenewal } from '../../members/renewal.ts';
 import { hostOf, leaderAmong, type Pods, place, startPods } from '../../members/testing/pods.ts';
+import { parseSymbols } from '../../service/symbols.ts';
 import { Archive } from '../archive.ts';
 import { FolderTarget } from '../folder-target.ts';
 import { backupMetrics } from '../metrics.ts';
@@ -40,7 +43,7 @@ afterEach(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-function startService({ leases, peerPort }: Pods, archive: Archive): BackupService {
+function startService({ leases, peerPort }: Pods, archive: Archive, onlyPod?: string): BackupService {
   const key = createProcessKey('spot-backup-0');
   const where = { client: leases.client, clock: systemClock, namespace: 'ns', book: 'spot', pod: 'spot-backup-0' };
   return BackupService.start({
@@ -52,7 +55,7 @@ function startService({ leases, peerPort }: Pods, archive: Archive): BackupServi
     verifies: true,
     leases: new BookLeases({ ...where, pin: key.pin }),
     connect: (pod, entry, pins) =>
-      openLog({ ...key, isPeer: (pin) => pins.has(pin) }, { host: hostOf(pod), port: peerPort }, entry),
+      openLog({ ...key, isPeer: (pin) => pins.has(pin) }, { host: hostOf(onlyPod ?? pod), port: peerPort }, entry),
     openRenewal: (pod, pins) =>
       openRenewal({ ...key, isPeer: (pin) => pins.has(pin) }, { host: hostOf(pod), port: peerPort }).then(sendRenewal),
     dueAfter: () => Number.POSITIVE_INFINITY,
@@ -100,11 +103,56 @@ test('a book that is backed up across a leader change is recovered unchanged', a
   const directory = join(folder, 'recovered');
   expect(await recover(archive, directory, {})).toMatchObject({ uid: '1', sequence });
   const recovered = await Store.start({ directory, log });
-  expect(digest(recovered.exchange)).toBe(expected);
+  expect(digest((await restore(archive)).exchange)).toBe(expected);
+  expect(recovered.exchange.orders.openIds('default')).toEqual(exchange.orders.openIds('default'));
   await recovered.close();
   expect(await recover(archive, `${directory}-earlier`, { toSequence: sequence - 10 })).toMatchObject({
     sequence: sequence - 10,
   });
+}, 120_000);
+
+test('a withdrawal is acknowledged only once the backups have it, while orders go on', async () => {
+  const assets = ['BTC', 'EUR'].map((name) => ({ name, decimals: 8 }));
+  const symbols = [{ name: 'BTC-EUR', tickSize: '0.01', lotSize: '0.0001' }];
+  const config = parseSymbols(JSON.stringify({ symbols, balances: { assets } }));
+  pods = await startPods(3, undefined, undefined, { config });
+  const { leases, members } = pods;
+  // The backup pod reads from a follower, which must pass its reports on.
+  const leader = leaderAmong(members);
+  const followers = members.filter((member) => member !== leader).map(({ name }) => name);
+  leases.make('spot-backup');
+  leases.annotate('spot-leader', quorumKeys.backup, 'spot-backup');
+  mkdirSync(folder, { recursive: true });
+  const keys = async () => ({ current: undefined, all: [] });
+  const archive = new Archive({ target: new FolderTarget(folder), folder: 'ns/spot/1/', keys });
+  const transfer = async (id: string, type: string) => {
+    const body = JSON.stringify({
+      id,
+      type,
+      account: 'default',
+      asset: 'EUR',
+      amount: type === 'deposit' ? '1000' : '1',
+    });
+    const args = [
+      '-s',
+      '--unix-socket',
+      leader.book.adminSocket ?? '',
+      '--json',
+      body,
+      'http://localhost/v1/transfers',
+    ];
+    return JSON.parse((await promisify(execFile)('curl', args)).stdout);
+  };
+  await until('the leader knows of the backups', () => leader.gate.hasBackups && leader.book.store.exchange.isUpgraded);
+  await transfer('in', 'deposit');
+  const unarchived = transfer('first', 'withdrawal');
+  expect(await place(leader, 'meanwhile')).toMatch(/^\d+$/);
+  expect(await unarchived).toMatchObject({ code: 'SLUICE_OUTCOME_UNKNOWN' });
+
+  service = startService(pods, archive, followers[0]);
+  await until('the retry is acknowledged', async () => (await transfer('first', 'withdrawal')).id);
+  expect(await transfer('second', 'withdrawal')).toMatchObject({ id: 'second' });
+  expect((await restore(archive)).exchange.ledger.transfers.find('second')?.outcome).toBe('applied');
 }, 120_000);
 
 test('members that started over are not appended to the old history', {

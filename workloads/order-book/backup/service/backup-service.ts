@@ -28,6 +28,7 @@ import {
 } from './lease-report.ts';
 
 export interface LogConnection extends AsyncIterable<Buffer> {
+  write?(line: string): void;
   destroy(): void;
 }
 
@@ -84,6 +85,9 @@ export class BackupService {
   private directives: ValuesOf<typeof backupDirectives> = backupDirectives.decode({});
   private isClosing = false;
   private isFollowing = false;
+  /** Whether a client waits for a command that no upload has taken yet, and whether `expedite` is running. */
+  private isAwaited = false;
+  private isExpediting = false;
   /** Whether a result is waiting that the members or the operator have requested. */
   private hasNews = false;
   private connection: LogConnection | undefined;
@@ -179,15 +183,33 @@ export class BackupService {
   private async ship(): Promise<void> {
     // The history is complete, and an upload would report its closing as a failure.
     if (this.isClosing) return;
-    if (this.archiver !== undefined) return this.archiver.flush();
+    if (this.archiver !== undefined) {
+      await this.archiver.flush();
+      // Members whose log may not continue the backups must not take the sequence number for one of their own.
+      if (this.archiver.isReady) this.connection?.write?.(`archived ${this.archiver.confirmedSequence}\n`);
+      return;
+    }
+    const onAwaited = (): void => void this.expedite();
     const onFailure = (error: Error): void => this.count(error, true);
-    const archiver = await Archiver.open({ ...this.options, onFailure }, this.inherited);
+    const archiver = await Archiver.open({ ...this.options, onFailure, onAwaited }, this.inherited);
     if (this.stopping.signal.aborted) return;
     this.archiver = archiver;
     this.readyMs = this.options.clock.monotonic();
     this.loops.push(this.follow(archiver));
     this.repeat('snapshot', STEP_MS, () => this.snapshotIfDue(archiver));
     this.repeat('tidy', TIDY_MS, () => archiver.tidy());
+  }
+
+  /** Uploads without waiting for the next step. After a failure, that step retries and reports. */
+  private async expedite(): Promise<void> {
+    this.isAwaited = true;
+    if (this.isExpediting) return;
+    this.isExpediting = true;
+    while (this.isAwaited && !this.problems.has('ship')) {
+      this.isAwaited = false;
+      await this.ship().catch(() => undefined);
+    }
+    this.isExpediting = false;
   }
 
   private async follow(archiver: Archiver): Promise<void> {

@@ -19,6 +19,8 @@ export interface LogSink {
    * them.
    */
   skip(from: number, progress: Progress): void;
+  /** Called after `append` if the batch has a command whose client waits for it to be archived. */
+  expedite?(): void;
   /** Applies backpressure: returns a promise if the follower must wait before it reads more of the log. */
   room(): Promise<void> | undefined;
 }
@@ -135,6 +137,7 @@ export class Follower {
     this.fingerprints.applied(entry, this.exchange);
     const bytes = message.batch.subarray(0, FRAME_HEADER_BYTES + frame.payload.length);
     if (isNew) this.sink.append(frame.firstSequence, bytes, this.progress);
+    if (isNew && this.exchange.irreversibleThrough >= frame.firstSequence) this.sink.expedite?.();
   }
 
   /** Loads a member's snapshot into the copy of the order book, because the next log entry has been compacted. */

@@ -32,11 +32,15 @@ function setUp() {
     const { exchange } = store;
     const sequencer = new Sequencer({ exchange, log: store.log, maxPending: 100 });
     if (exchange.sequence === 0) await sequencer.submitAll(listing);
-    const archiver = await JournalArchiver.open({ clock, log, archive, directory, retentionMs: 3 * DAY_MS });
+    const archiver = await JournalArchiver.open(
+      { clock, log, archive, directory, retentionMs: 3 * DAY_MS },
+      exchange.sequence,
+    );
     const placeOrders = async (count: number, price = 100) => {
       for (let placed = 0; placed < count; placed++) await sequencer.submit(place({ price, timeMs: clock.now() }));
     };
-    const backUp = () => archiver.archive({ sequence: exchange.sequence, timeMs: clock.now() });
+    const backUp = (onArchived?: () => void) =>
+      archiver.archive({ sequence: exchange.sequence, timeMs: clock.now() }, onArchived);
     return { exchange, placeOrders, backUp, close: () => store.close() };
   }
   const restored = async (toSequence?: number) => digest((await restore(archive, { toSequence })).exchange);
@@ -59,6 +63,20 @@ test('every command is restorable after a restart and an outage of the target', 
   await book.close();
 });
 
+test('after the target is emptied, nothing counts as archived until it can be restored again', async () => {
+  const { target, start, restored } = setUp();
+  const book = await start();
+  await book.backUp();
+  target.objects.clear();
+  await book.placeOrders(1);
+  const onArchived = vi.fn();
+  await book.backUp(onArchived);
+  expect(onArchived).not.toHaveBeenCalled();
+  await book.backUp(onArchived);
+  expect([onArchived.mock.calls, await restored()]).toEqual([[[book.exchange.sequence]], digest(book.exchange)]);
+  await book.close();
+});
+
 test('a snapshot follows commands that the journal has discarded', async () => {
   const { start, restored } = setUp();
   for (let run = 0; run < 4; run++) {
@@ -72,20 +90,20 @@ test('a snapshot follows commands that the journal has discarded', async () => {
 });
 
 test.each([1, 3, 5])(
-  'a data directory that was rolled back by 3 commands and took %i others is refused',
+  'a copy of the data directory that lacks 3 commands and has %i others is refused',
   async (count) => {
     const { folder, start, restored } = setUp();
     await (await start()).close();
     cpSync(join(folder, 'data'), join(folder, 'copy'), { recursive: true });
+    const copy = await start('copy');
+    await copy.placeOrders(count, 99);
+    await copy.close();
     const book = await start();
     await book.placeOrders(3);
     await book.backUp();
     await book.close();
-    const rolledBack = await start('copy');
-    await rolledBack.placeOrders(count, 99);
-    await expect(rolledBack.backUp()).rejects.toMatchObject({ code: 'SLUICE_BACKUP_DIVERGED' });
+    await expect(start('copy')).rejects.toMatchObject({ code: 'SLUICE_BACKUP_DIVERGED' });
     expect(await restored()).toBe(digest(book.exchange));
-    await rolledBack.close();
   },
 );
 

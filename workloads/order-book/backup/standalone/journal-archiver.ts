@@ -13,6 +13,7 @@ import { type Resumption, resume } from '../resume.ts';
 import { Housekeeper, isComplete } from '../service/housekeeper.ts';
 import { Shipper } from '../service/shipper.ts';
 import { digestOf, verifySnapshot } from '../verify.ts';
+import { checkClaim, claimHistory, remedyFor } from './own-history.ts';
 
 export interface JournalArchiverOptions {
   readonly clock: Clock;
@@ -23,12 +24,10 @@ export interface JournalArchiverOptions {
   readonly retentionMs: number;
 }
 
-/** The file in the data directory that names its backup history. */
-export const HISTORY_FILE = 'backup-uid';
 const SNAPSHOT_MS = 86_400_000;
 const TIDY_MS = 300_000;
 
-/** Writes the journal of a standalone order book to a backup history. It only reads the data directory. */
+/** Writes the journal of a standalone order book to a backup history. It only reads the journal. */
 export class JournalArchiver {
   private readonly options: JournalArchiverOptions;
   private readonly shipper: Shipper;
@@ -54,8 +53,12 @@ export class JournalArchiver {
     this.enablesEncryption = resumption.enablesEncryption;
   }
 
-  /** Rejects with the errors of `resume`. */
-  static async open(options: JournalArchiverOptions): Promise<JournalArchiver> {
+  /**
+   * Claims the history for a journal that ends at command `sequence`. Rejects with SLUICE_BACKUP_OWNERSHIP or
+   * SLUICE_BACKUP_DIVERGED if the backups have commands that it lacks, and with the errors of `resume`.
+   */
+  static async open(options: JournalArchiverOptions, sequence: number): Promise<JournalArchiver> {
+    await claimHistory(options.archive, options.directory);
     const resumption = await resume({ ...options, verifies: true }, undefined);
     const newest = resumption.contents.snapshots.at(-1);
     // A key that has gone missing must not turn encryption off.
@@ -63,12 +66,17 @@ export class JournalArchiver {
       await options.archive
         .readSnapshot(newest)
         .catch((error) => hasCode(error, errors.backupSecret) && Promise.reject(error));
-    return new JournalArchiver(options, resumption);
+    const archiver = new JournalArchiver(options, resumption);
+    await archiver.queue(sequence);
+    return archiver;
   }
 
-  /** Archives the commands through `applied`, after which the book had acknowledged none at its time. */
-  async archive(applied: Point): Promise<void> {
-    const { archive, clock } = this.options;
+  /**
+   * Archives the commands through `applied`, after which the book had acknowledged none at its time. `onArchived` is
+   * called as soon as every later restore will have them.
+   */
+  async archive(applied: Point, onArchived?: (sequence: number) => void): Promise<void> {
+    const { archive, clock, directory } = this.options;
     await archive.fence.check();
     // Read no more of the journal while the backup target fails.
     await this.shipper.flush();
@@ -77,6 +85,12 @@ export class JournalArchiver {
     if (hasNewKey || clock.now() >= this.snapshotDueMs) await this.snapshot(applied.sequence);
     this.shipper.claim(applied, this.progress);
     await this.shipper.flush();
+    if (!(await checkClaim(archive, directory))) {
+      // The snapshots may be gone too.
+      this.snapshotDueMs = 0;
+      return claimHistory(archive, directory);
+    }
+    onArchived?.(applied.sequence);
     if (clock.now() < this.tidyDueMs) return;
     this.tidyDueMs = clock.now() + TIDY_MS;
     const contents = await this.housekeeper.list();
@@ -137,7 +151,7 @@ export class JournalArchiver {
 
   private diverged(reason: string): CodedError {
     const { archive, directory } = this.options;
-    const message = `The journal in ${directory} does not continue the backups of ${archive.description}: ${reason}. Nothing more is archived. Restore from these backups, or delete the file ${HISTORY_FILE} and restart to begin a new backup history.`;
+    const message = `The journal in ${directory} does not continue the backups of ${archive.description}: ${reason}. ${remedyFor(archive.history)}`;
     return new CodedError(errors.backupDiverged, message);
   }
 }

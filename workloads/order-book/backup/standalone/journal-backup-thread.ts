@@ -1,52 +1,52 @@
-import { randomUUID } from 'node:crypto';
 import { on } from 'node:events';
-import { mkdir, readFile, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
 import { parentPort, workerData } from 'node:worker_threads';
 import { systemClock as clock } from '@sluice/runtime/clock';
 import { createLogger } from '@sluice/runtime/telemetry';
+import { errors, hasCode } from '../../errors.ts';
 import { archiveOf, targetOf } from '../location.ts';
-import { HISTORY_FILE, JournalArchiver } from './journal-archiver.ts';
-import type { BackupThreadData, ToBackupThread } from './thread.ts';
+import { problemOf } from '../service/lease-report.ts';
+import { JournalArchiver } from './journal-archiver.ts';
+import { historyUid, recordChecked, wasChecked } from './own-history.ts';
+import type { BackupThreadData, FromBackupThread, ToBackupThread } from './thread.ts';
 
 const { location, directory, logLevel } = workerData as BackupThreadData;
 if (parentPort === null) throw new Error('the journal backups must run in a worker thread');
+const port = parentPort;
 const log = createLogger('order-book-backup', logLevel);
+const uid = await historyUid(directory, location.target);
+const send = (message: FromBackupThread): void => port.postMessage(message);
 
-/** A restored data directory lacks the file, and so starts its own history. */
-async function historyUid(): Promise<string> {
-  const path = join(directory, HISTORY_FILE);
-  const stored = await readFile(path, 'utf8').catch((error) => (error.code === 'ENOENT' ? '' : Promise.reject(error)));
-  if (stored.trim() !== '') return stored.trim();
-  // Later, a missing directory means that a volume is not mounted. A failure here shows at the first listing.
-  if (location.target.startsWith('/')) await mkdir(location.target).catch(() => undefined);
-  const uid = randomUUID();
-  await writeFile(path, uid, { flush: true });
-  return uid;
-}
-
-async function open(): Promise<JournalArchiver> {
-  const archive = archiveOf(targetOf(location), location, await historyUid());
-  return JournalArchiver.open({ clock, log, archive, directory, retentionMs: location.retentionDays * 86_400_000 });
+async function open(sequence: number): Promise<JournalArchiver> {
+  const archive = archiveOf(targetOf(location), location, uid);
+  const retentionMs = location.retentionDays * 86_400_000;
+  const opened = await JournalArchiver.open({ clock, log, archive, directory, retentionMs }, sequence);
+  await recordChecked(directory);
+  return opened;
 }
 
 let newest: ToBackupThread | undefined;
 let archiver: JournalArchiver | undefined;
 let failure: string | undefined;
-parentPort.on('message', (message: ToBackupThread) => {
+port.on('message', (message: ToBackupThread) => {
   newest = message;
 });
-for await (const [applied] of on(parentPort, 'message') as AsyncIterable<[ToBackupThread]>) {
+for await (const [applied] of on(port, 'message') as AsyncIterable<[ToBackupThread]>) {
   // Messages accumulate while the backup target is slow.
   if (applied !== newest) continue;
   try {
-    archiver ??= await open();
-    await archiver.archive(applied);
+    archiver ??= await open(applied.sequence);
+    if (applied.step !== 'check') await archiver.archive(applied, (archived) => send({ archived }));
     if (failure !== undefined) log.warn('the backups have resumed');
     failure = undefined;
   } catch (error) {
+    const isOutdated = hasCode(error, errors.backupOwnership, errors.backupDiverged);
+    if (isOutdated || !(await wasChecked(directory))) {
+      send({ refusal: problemOf(error as Error) });
+      break;
+    }
     if ((error as Error).message !== failure) log.error({ err: error }, 'the backups are failing; retrying');
     failure = (error as Error).message;
   }
-  if (applied.isLast) process.exit(0);
+  if (applied.step === 'check') send({});
+  if (applied.step === 'last') process.exit(0);
 }

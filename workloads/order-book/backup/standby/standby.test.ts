@@ -41,6 +41,7 @@ function startStandby(uid = 'a', keys?: Keyring) {
       exchange.sequence -= skipped;
       for (const market of exchange.markets.values()) market.tradeSequence -= skipped;
       exchange.lastRestore = undefined;
+      exchange.tradeIdFloor = 0;
       standby.promoted = digest(exchange);
     });
   return standby;

@@ -4,7 +4,7 @@ import { type Clock, pause } from '@sluice/runtime/clock';
 import type { Logger } from '@sluice/runtime/telemetry';
 import type { Archive } from '../archive.ts';
 import { checkShape } from '../check-shape.ts';
-import { skippedSequence, skipUnarchived, undoneRanges } from '../fencing/take-over.ts';
+import { continueHistory, skippedSequence } from '../continue-history.ts';
 import { backedUpMs, LeaseWatch } from '../ownership/lease.ts';
 import { enroll, isClaimed, setPredecessor, setSuccessor } from '../ownership/record.ts';
 import { resultOf } from '../recover.ts';
@@ -163,10 +163,11 @@ export class Standby {
     const prefersAvailability = isForced && states.every(({ timeoutSeconds }) => timeoutSeconds === 0);
     if (lease !== 'expired' && !isOrderly && !prefersAvailability) return undefined;
     await source.fence.recordPromotion(recoveryId);
-    const undone = await undoneRanges(restored, source, (await source.fence.inspect()).promotions - 1);
-    const isGapless = isOrderly && undone === 0;
+    const { entry, promotions } = await source.fence.inspect();
+    const isGapless = isOrderly && promotions === 1 && entry.floor <= sequence;
+    const unarchived = isGapless ? undefined : { floor: entry.floor, promotions: promotions - 1 };
     const successor = { folder: ownFolder, sequence };
-    const floor = isGapless ? sequence : skippedSequence(sequence, undone);
+    const floor = unarchived === undefined ? sequence : skippedSequence(sequence, unarchived);
     for (const { fence, ownership, path } of open) {
       await ownership.update((record) => setSuccessor(record, path, successor, floor));
       await fence.nameSuccessor(successor);
@@ -175,7 +176,8 @@ export class Standby {
     // An order book that was restored from the source may have claimed it before the record named this one.
     const { unfenced } = await this.findPrimary({ isPromotionRequested: true, shape: undefined });
     if (unfenced.length > 0) return undefined;
-    return isGapless ? restored : skipUnarchived(restored, undone);
+    continueHistory(restored.exchange, { unarchived });
+    return { ...restored, sequence };
   }
 
   private async report(): Promise<StandbyDirectives> {

@@ -15,6 +15,9 @@ const MAX_ACCOUNTS = 100_000;
 /** The maximum total of one asset, in its smallest unit. */
 export const MAX_SUPPLY = 2n ** 128n - 1n;
 
+/** Among the IDs of an account's undone withdrawals, it stands for those that the restore could not identify. */
+export const UNKNOWN_IDS = '';
+
 export interface Balance {
   readonly asset: Asset;
   readonly available: bigint;
@@ -37,6 +40,8 @@ export class Ledger {
   readonly transfers = new Transfers();
   /** The indexes of the accounts that can have a balance. They are never released. */
   readonly funded = new Set<number>();
+  /** The IDs of the withdrawals that a restore has undone, by account. Until it is unblocked, it can make no others. */
+  readonly undoneWithdrawals = new Map<string, Set<string>>();
   /** The index of the account that receives fees, or 0 if balances are disabled. */
   feeAccount = 0;
   private readonly accounts: Accounts;
@@ -193,7 +198,13 @@ export class Ledger {
 
   private transferNew(transfer: Transfer, asset: Asset, { createdMs, isFinal }: TransferCommand): TransferOutcome {
     const change = (transfer.type === 'deposit' ? transfer.amount : -transfer.amount) * asset.unit;
-    const outcome = this.outcomeOf(this.accounts.find(transfer.account), asset, change);
+    const undone = change < 0n ? this.undoneWithdrawals.get(transfer.account) : undefined;
+    const isNewPayout = undone !== undefined && !undone.has(transfer.id);
+    const mayBeUndone = isNewPayout && undone.has(UNKNOWN_IDS);
+    // Only its sender can tell that it repeats an unidentified withdrawal, so a rejection must not use up the ID.
+    if (mayBeUndone && isFinal) return 'accountBlocked';
+    const isBlocked = isNewPayout && !mayBeUndone;
+    const outcome = isBlocked ? 'accountBlocked' : this.outcomeOf(this.accounts.find(transfer.account), asset, change);
     if (outcome !== 'applied') {
       if (isFinal) this.transfers.ids?.add(transfer, outcome, createdMs);
       return outcome;

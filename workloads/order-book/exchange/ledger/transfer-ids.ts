@@ -6,7 +6,7 @@ import type { Transfer } from './commands.ts';
 export const TRANSFER_IDS_KEPT = 3_000_000;
 
 /** The outcomes that are final for an ID. Snapshots store their indexes. */
-const OUTCOMES = ['applied', 'insufficientFunds', 'supplyTooLarge', 'tooManyFundedAccounts'] as const;
+const OUTCOMES = ['applied', 'insufficientFunds', 'supplyTooLarge', 'tooManyFundedAccounts', 'accountBlocked'] as const;
 export type TransferOutcome = (typeof OUTCOMES)[number];
 
 // An entry has 9 bytes of the SHA-256 of the ID, 4 of that of the terms, 6 for the time and 1 for the outcome. If two

@@ -18,6 +18,10 @@ export interface ClientId {
   text: string;
 }
 
+export function hasId({ low, high, text }: ClientId): boolean {
+  return (low | high) !== 0 || text !== '';
+}
+
 export function parseClientId(text: string, into: ClientId): void {
   into.low = into.high = 0;
   into.text = text;
@@ -110,6 +114,14 @@ export class ClientIds {
       words[slot + CLIENT_LOW] as number,
       words[slot + CLIENT_HIGH] as number,
     );
+  }
+
+  /** Copies the ID of the order at `slot` to `into`. */
+  read(slot: number, into: ClientId): void {
+    const { words } = this.table;
+    into.low = words[slot + CLIENT_LOW] as number;
+    into.high = words[slot + CLIENT_HIGH] as number;
+    into.text = ((words[slot + STATE] as number) & HAS_TEXT) === 0 ? '' : this.textOf.get(slot);
   }
 
   /** Returns the ID of the order at `slot` as the client sent it, or '' if it has none. */

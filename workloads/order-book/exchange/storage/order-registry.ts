@@ -9,6 +9,7 @@ import { STATUSES } from '../record.ts';
 import { OpenNotional } from '../risk/open-notional.ts';
 import { termsOf } from '../terms.ts';
 import { type ClientId, ClientIds, parseClientId } from './client-ids.ts';
+import { EvictedIds } from './evicted-ids.ts';
 import { ExpiryQueue } from './expiry-queue.ts';
 import { OrderExtras } from './order-extras.ts';
 import {
@@ -53,6 +54,7 @@ export class OrderRegistry {
   readonly table = new OrderTable();
   readonly accounts = new Accounts();
   readonly clientIds = new ClientIds(this.table);
+  readonly evictedIds = new EvictedIds(this.accounts);
   /**
    * The number of visible portions that open iceberg orders had left when they were placed, last amended or loaded from
    * a snapshot.
@@ -271,6 +273,7 @@ export class OrderRegistry {
     while (this.closedCount > keep) {
       const slot = this.closedAt(0);
       const { words } = this.table;
+      this.rememberClientId(slot);
       this.firstClosed = (this.firstClosed + 1) & (this.closed.length - 1);
       this.forgotten++;
       this.closedCount--;
@@ -314,6 +317,15 @@ export class OrderRegistry {
       createdMs: doubles[(slot + CREATED) >> 1] as number,
       updatedMs: doubles[(slot + UPDATED) >> 1] as number,
     };
+  }
+
+  private rememberClientId(slot: number): void {
+    const { words, doubles } = this.table;
+    const placedMs = doubles[(slot + CREATED) >> 1] as number;
+    const nowMs = doubles[(this.closedAt(this.closedCount - 1) + UPDATED) >> 1] as number;
+    if (!this.evictedIds.needs(placedMs, nowMs)) return;
+    this.clientIds.read(slot, this.clientId);
+    this.evictedIds.add(words[slot + ACCOUNT] as number, this.clientId, placedMs, nowMs);
   }
 
   private growClosed(): void {

@@ -1,5 +1,13 @@
 import fc from 'fast-check';
-import { type Command, type ExtraTerms, type Leg, NO_EXTRA, NO_LIMITS, type RiskLimits } from '../command.ts';
+import {
+  type Command,
+  type ExtraTerms,
+  type Leg,
+  NO_EXTRA,
+  NO_LIMITS,
+  type PlaceCommand,
+  type RiskLimits,
+} from '../command.ts';
 
 export const btc = { name: 'BTC-EUR', tickSize: '0.01', lotSize: '0.0001' };
 export const eth = { name: 'ETH-EUR', tickSize: '0.05', lotSize: '0.001' };
@@ -9,7 +17,7 @@ export const listing: readonly Command[] = [
 ];
 
 /** Returns a limit order for tests. The default is `buy 5 @ 100` for account `a`, without a client order ID. */
-export function place(overrides: Partial<Extract<Command, { kind: 'place' }>> = {}): Command {
+export function place(overrides: Partial<PlaceCommand> = {}): PlaceCommand {
   return {
     kind: 'place',
     timeMs: 1_000,

@@ -34,6 +34,8 @@ import { openSnapshot } from './snapshot-content.ts';
 export interface Replica {
   /** Whether the replica's state is serving clients, in which case a snapshot cannot replace it. */
   readonly isOpen: boolean;
+  /** True while an open replica is still being checked, and nothing else uses its state. */
+  readonly isAdmitting?: boolean;
   /** Applies commands that were proposed by another process. */
   apply(frame: Frame): void;
   /**
@@ -452,7 +454,8 @@ export class ReplicatedLog implements CommandLog {
    * Called before the state is replaced. If the state is already in use, fails this log permanently and returns true.
    */
   private failIfStateInUse(): boolean {
-    if (!this.options.replica.isOpen) return false;
+    const { isOpen, isAdmitting = false } = this.options.replica;
+    if (!isOpen || isAdmitting) return false;
     this.options.log.warn({ entry: this.index }, 'this member must restart to load a snapshot from its Raft sidecar');
     this.fail('The other members have compacted log entries that this member still needs');
     return true;

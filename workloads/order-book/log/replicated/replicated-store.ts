@@ -50,6 +50,7 @@ export class ReplicatedStore implements BookStore, Replica {
   readonly fingerprints = new Fingerprints();
   private readonly copy = new BookCopy();
   isOpen = false;
+  isAdmitting = false;
   private events: StoreEvents | undefined;
   private readonly pace: SnapshotPace;
   private readonly writer: SnapshotWriter;
@@ -102,6 +103,31 @@ export class ReplicatedStore implements BookStore, Replica {
   followerLags(): ReadonlyMap<string, number> {
     const members = (this.log.isLeading && this.log.lastStatus?.members) || [];
     return new Map(members.flatMap(({ member, lag }) => (lag === undefined ? [] : [[member, lag]])));
+  }
+
+  async admit(check: () => Promise<void>): Promise<void> {
+    this.isAdmitting = true;
+    await check();
+    // A snapshot may be arriving.
+    await this.log.caughtUp();
+    this.isAdmitting = false;
+  }
+
+  async rewrite(change: (exchange: Exchange) => void): Promise<void> {
+    const { clock, log, socket } = this.options;
+    const { exchange } = this;
+    change(exchange);
+    const state = this.copy.prepareImport(exchange);
+    for (;;) {
+      try {
+        return await importState(socket, exchange, state);
+      } catch (error) {
+        // Raft refuses an import during a change of the membership.
+        if (!this.log.isLeading) throw error;
+        log.warn({ err: error }, 'cannot replace the replicated log; retrying');
+        await pause(clock, RETRY_MS);
+      }
+    }
   }
 
   async open(events: StoreEvents): Promise<void> {

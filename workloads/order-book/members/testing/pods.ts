@@ -35,6 +35,7 @@ export class Member {
   server!: LogServer;
   book!: BookService;
   agent!: MemberAgent;
+  gate!: CommandGate;
   store: ReplicatedStore | undefined;
   /** Replaces options of the book at every start. */
   private readonly overrides: Partial<BookServiceOptions>;
@@ -73,6 +74,7 @@ export class Member {
     const addressOf = (pod: string): string => addresses.get(pod) ?? '';
     const registry = new MemberRegistry({ ...where, pod: this.name, addressOf });
     const gate = new CommandGate({ open: textsIn(this.directory), clock: systemClock, log });
+    this.gate = gate;
     this.agent = new MemberAgent({
       clock: systemClock,
       log,
@@ -83,7 +85,7 @@ export class Member {
       region: '',
     });
     this.book = await startBook({
-      version: 'test',
+      version: '1.0.0',
       clock: systemClock,
       log,
       config: {

@@ -10,7 +10,6 @@ import { orderView } from '../../api/rest/views.ts';
 import { type Command, NO_EXTRA } from '../../exchange/command.ts';
 import { Exchange } from '../../exchange/exchange.ts';
 import { btc, eth, listing, place, tradingCommands } from '../../exchange/testing/command-flow.ts';
-import { tradesOf } from '../../exchange/trade-count.ts';
 import { decodeExchange, encodeExchange } from '../../log/snapshot.ts';
 import type { AccountEvent } from './account-event.ts';
 import { createChunkDecoder } from './chunk.ts';
@@ -56,7 +55,7 @@ test("an order's last event shows it as both APIs do, its fills add up, and it c
         );
       }
       const numbers = events.flatMap(({ fill }) => (fill === undefined ? [] : Number(fill.tradeNumber)));
-      expect(numbers).toEqual(Array.from({ length: 2 * tradesOf(exchange) }, (_, at) => (at >> 1) + 1));
+      expect(numbers).toEqual(Array.from({ length: 2 * exchange.tradeNumber }, (_, at) => (at >> 1) + 1));
     }),
     runs,
   );

@@ -22,7 +22,6 @@ import {
 } from '../../exchange/storage/order-table.ts';
 import { MARKET_BIT, SELF_TRADE_SHIFT, SIDE_BIT } from '../../exchange/terms.ts';
 import type { Trade } from '../../exchange/trade.ts';
-import { tradesOf } from '../../exchange/trade-count.ts';
 import { captureBalances } from '../../log/capture-balances.ts';
 import { runAtOnce, visitInSteps } from '../../log/steps.ts';
 import { AUCTION_TRADE } from '../../matching/auction.ts';
@@ -70,7 +69,7 @@ export class EventRecorder implements ExchangeListener {
     this.exchange = exchange;
     this.onChunk = onChunk;
     this.after = { sequence: exchange.sequence, index: 0 };
-    this.tradeNumber = tradesOf(exchange);
+    this.tradeNumber = exchange.tradeNumber;
   }
 
   /** Ends the chunk after the last applied command. Call it only between commands. */

@@ -39,7 +39,11 @@ export function backupProgram(process: Process): Program {
       const replicated = member?.volume.log;
       if (replicated === undefined || member?.isReady() !== true) throw new Error('connection refused');
       site.world.record.backsUp(replicated, archive.path);
-      return replicated.read(entry, () => process.isAlive && site.kubelet.member(name) === member);
+      const isOpen = (): boolean => process.isAlive && site.kubelet.member(name) === member;
+      const write = (line: string): void => {
+        if (isOpen()) site.world.record.archived(replicated, Number(line.split(' ')[1]));
+      };
+      return { ...replicated.read(entry, isOpen), write };
     },
     async openRenewal(name) {
       const member = site.kubelet.member(name);
@@ -66,8 +70,7 @@ export async function recoverProgram(process: Process, volume: Volume, isStandby
   volume.restored = { recoveryId, result, snapshot: encodeExchange(restored.exchange) };
   if (!isStandby && process.variable(backupVariables.replaces) === undefined)
     volume.texts.set(BOOTSTRAP_MARKER, 'true');
-  const { site, store } = process;
-  site.world.record.restored(site, { store, history: result.uid, exchange: restored.exchange, isPromotion: isStandby });
+  process.site.world.record.restored(process.site, { history: result.uid, isPromotion: isStandby });
   return result;
 }
 
@@ -85,5 +88,5 @@ async function restoreFrom(process: Process, archive: Archive): Promise<Restored
   if (ignoredHistory !== undefined) await requireNewest(archive, ignoredHistory);
   const replaces = process.variable(backupVariables.replaces);
   const replaced = replaces === undefined ? undefined : process.archive(replaces);
-  return protectedRestore(archive, { ...limit, replaced });
+  return protectedRestore(archive, { ...limit, replaced, nowMs: process.now() });
 }

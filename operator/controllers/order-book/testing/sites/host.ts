@@ -1,9 +1,8 @@
 import type { KubeClient, KubeObject, ObjectKey } from '@sluice/runtime';
 import type { Clock, Random } from '@sluice/runtime/clock';
 import type { ApiServerModel, ModelWrite } from '@sluice/runtime/testing';
-import type { Exchange } from '../../../../../workloads/order-book/exchange/exchange.ts';
 import type { Log, Sidecars, Volume } from './raft.ts';
-import type { Store, Stores } from './stores.ts';
+import type { Stores } from './stores.ts';
 
 export const BOOK = 'spot';
 
@@ -43,9 +42,7 @@ export interface Host {
 
 /** What an init container has restored. */
 export interface Restore {
-  readonly store: Store;
   readonly history: string;
-  readonly exchange: Exchange;
   readonly isPromotion: boolean;
 }
 
@@ -61,6 +58,7 @@ export interface Environment {
     written(site: Host, write: ModelWrite): void;
     startedLog(site: Host, log: Log): void;
     backsUp(log: Log, folder: string): void;
+    archived(log: Log, sequence: number): void;
     restored(site: Host, restore: Restore): void;
   };
   nextId(): string;

@@ -1,8 +1,8 @@
 import type { Environment } from './host.ts';
 import type { Log } from './raft.ts';
 import type { Site } from './site.ts';
-import { lastCommandIn, type Store } from './stores.ts';
-import { type Payout, Wallet } from './wallet.ts';
+import { lastCommandIn } from './stores.ts';
+import { Wallet } from './wallet.ts';
 
 /** One order book, as its clients see it: every log that descends from the same empty start. */
 export class Lineage {
@@ -11,20 +11,11 @@ export class Lineage {
   /** The order that caused each trade, by trade ID. All trades are in one symbol. */
   readonly trades = new Map<number, number>();
   readonly wallet = new Wallet();
-
-  /** Lets the IDs of the commands after `last`, and of their trades, be issued again. */
-  rewind(last: number): void {
-    for (const id of this.issued.keys()) if (id > last) this.issued.delete(id);
-    for (const [id, takerId] of this.trades) if (takerId > last) this.trades.delete(id);
-  }
 }
-
-/** The time between a restore's last read of the backups and its end, in which it writes a few objects. */
-const LAST_READ_MS = 3_000;
 
 /** Knows which order book each log belongs to, and where each log is backed up. */
 export class Lineages {
-  private readonly world: Pick<Environment, 'clock' | 'stores'>;
+  private readonly world: Pick<Environment, 'stores'>;
   private readonly byLog = new Map<Log, Lineage>();
   private readonly byHistory = new Map<string, Log>();
   private readonly folders = new Map<Log, Set<string>>();
@@ -33,7 +24,7 @@ export class Lineages {
   /** The UIDs of the OrderBooks that have acknowledged an order. */
   private readonly servedUids = new Set<string | undefined>();
 
-  constructor(world: Pick<Environment, 'clock' | 'stores'>) {
+  constructor(world: Pick<Environment, 'stores'>) {
     this.world = world;
   }
 
@@ -88,16 +79,6 @@ export class Lineages {
   everArchived(log: Log): number {
     const names = this.world.stores.all.flatMap(({ writes }) => [...writes.keys()]);
     return lastCommandIn([...(this.folders.get(log) ?? [])].flatMap((folder) => namesIn(folder, names)));
-  }
-
-  /** Whether one of `stores` held the payout by `fencedMs`, and in time for a restore that ends now. */
-  isArchived({ log, sequence }: Payout, stores: readonly Store[], fencedMs = Number.POSITIVE_INFINITY): boolean {
-    const readMs = Math.min(fencedMs, this.world.clock.monotonic() - LAST_READ_MS);
-    const names = stores.flatMap((store) =>
-      store.names().filter((name) => (store.writes.get(name)?.atMs ?? 0) < readMs),
-    );
-    const inHistories = [...(this.folders.get(log) ?? [])].map((folder) => namesIn(folder, names));
-    return inHistories.some((own) => own.some((name) => name.includes('/snapshot-')) && lastCommandIn(own) >= sequence);
   }
 }
 

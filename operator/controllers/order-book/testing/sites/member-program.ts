@@ -3,7 +3,7 @@ import { bookVariables } from '@sluice/contract';
 import { ConfigMap, type Lease, PersistentVolumeClaim } from '@sluice/runtime';
 import { pause } from '@sluice/runtime/clock';
 import type { Command } from '../../../../../workloads/order-book/exchange/command.ts';
-import type { Outcome } from '../../../../../workloads/order-book/exchange/exchange.ts';
+import type { Exchange, Outcome } from '../../../../../workloads/order-book/exchange/exchange.ts';
 import type { AdminRequest } from '../../../../../workloads/order-book/log/replicated/protocol.ts';
 import type { ReplicatedStore } from '../../../../../workloads/order-book/log/replicated/replicated-store.ts';
 import { MemberAgent } from '../../../../../workloads/order-book/members/agent.ts';
@@ -34,6 +34,7 @@ export class MemberProgram implements Program {
   private readonly config: BookConfig;
   private lease: LeaderLease | undefined;
   private isCaughtUp = false;
+  private isAdmitted = false;
   private configuredTerm = 0;
 
   constructor(process: Process, podUid: string, volume: Volume, onExit: (error: Error) => void) {
@@ -120,6 +121,7 @@ export class MemberProgram implements Program {
     while (volume.log === undefined || !site.sidecars.hasLeader(volume)) await pause(process, 1_000);
     this.isCaughtUp = true;
     await guard.admit(store);
+    this.isAdmitted = true;
     checkSymbols(volume.log.exchange, config.symbols);
     checkBalances(volume.log.exchange, config.balances);
     gate.attach({ pending: 0 }, volume.log.exchange.sequence);
@@ -188,6 +190,7 @@ export class MemberProgram implements Program {
     const leads = { get: () => this.leads };
     const store = {
       fingerprints: '',
+      rewrite: async (change: (exchange: Exchange) => void) => volume.log && sidecars.rewrite(volume.log, change),
       exchange: Object.defineProperties({}, { sequence }),
       member: Object.defineProperties({}, { leads }),
       log: Object.defineProperties(
@@ -195,7 +198,9 @@ export class MemberProgram implements Program {
         { lastSequence: sequence, isLeading: leads },
       ),
     };
-    return Object.defineProperties(store, { isOpen: { get: () => this.isCaughtUp } }) as unknown as ReplicatedStore;
+    const isOpen = { get: () => this.isCaughtUp };
+    const isAdmitting = { get: () => !this.isAdmitted };
+    return Object.defineProperties(store, { isOpen, isAdmitting }) as unknown as ReplicatedStore;
   }
 
   private text(name: string): StoredText {

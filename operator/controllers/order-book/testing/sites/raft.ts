@@ -12,7 +12,7 @@ import {
   u64,
 } from '../../../../../workloads/order-book/log/replicated/protocol.ts';
 import { encodePosition } from '../../../../../workloads/order-book/log/replicated/snapshot-content.ts';
-import { decodeExchange } from '../../../../../workloads/order-book/log/snapshot.ts';
+import { decodeExchange, encodeExchange } from '../../../../../workloads/order-book/log/snapshot.ts';
 
 // Stands in for the Raft sidecars of one site. It keeps their guarantees, and replicates instantly.
 
@@ -36,13 +36,13 @@ export interface Volume {
 export class Log {
   exchange: Exchange;
   /** The sequence number before the first command. */
-  readonly base: number;
+  base: number;
   /** The backup history from which the log was restored. */
   readonly source: string | undefined;
   readonly members = new Map<string, boolean>();
   leader: string | undefined;
   term = 1;
-  private readonly snapshot: Uint8Array | undefined;
+  private snapshot: Uint8Array | undefined;
   private readonly commands: { readonly command: Command; readonly entry: Buffer }[] = [];
   private readonly readers = new Set<() => void>();
 
@@ -66,6 +66,13 @@ export class Log {
     this.commands.push({ command, entry: frame(ENTRY, u64(this.length + 2), u64(1), header, payload) });
     for (const wake of this.readers) wake();
     return outcome;
+  }
+
+  /** Replaces all commands with a snapshot of the current state. */
+  rebase(): void {
+    this.snapshot = encodeExchange(this.exchange);
+    this.base = this.exchange.sequence;
+    this.commands.length = 0;
   }
 
   truncate(length: number): void {
@@ -158,6 +165,12 @@ export class Sidecars {
     const outcome = log.append(command);
     this.replicate(log);
     return outcome;
+  }
+
+  rewrite(log: Log, change: (exchange: Exchange) => void): void {
+    change(log.exchange);
+    log.rebase();
+    this.replicate(log);
   }
 
   status(volume: Volume): LogStatus {

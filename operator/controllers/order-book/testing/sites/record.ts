@@ -50,8 +50,6 @@ export class ClientRecord {
   /** The last order that each log has acknowledged. */
   private readonly lastAcknowledged = new Map<Log, number>();
   private readonly acceptedLosses = new Set<Site>();
-  /** The sites at which the user has asked for a restore to a new book, which has not acknowledged an order yet. */
-  private readonly newRestores = new Set<Site>();
   /** The logs, and the UIDs of the OrderBooks, with which the user has chosen to start a new history. */
   private readonly newHistories = new Set<Log | string | undefined>();
 
@@ -78,13 +76,12 @@ export class ClientRecord {
     this.lineages.backsUp(log, folder);
   }
 
-  acceptedLoss(site: Site): void {
-    this.acceptedLosses.add(site);
+  archived(log: Log, sequence: number): void {
+    this.lineages.ofLog(log)?.wallet.acknowledge(log, sequence);
   }
 
-  /** A restore to a new book continues its order IDs from the recovery target. */
-  requestedNewRestore(site: Site): void {
-    this.newRestores.add(site);
+  acceptedLoss(site: Site): void {
+    this.acceptedLosses.add(site);
   }
 
   /** A new history is unrelated to every earlier one, and issues the same order IDs. */
@@ -105,19 +102,18 @@ export class ClientRecord {
     this.note(`${site.name} starts a log at command ${log.exchange.sequence}`);
     site.unpublished = 0;
     this.lineages.started(log);
-    this.continueAfterLoss(site, log, log.exchange.sequence);
+    this.lineages.ofLog(log)?.wallet.abandon(log);
+    this.continueAfterLoss(site, log);
   }
 
-  /** A log that continues from less data reuses order IDs, which the user accepts with the loss. */
-  private continueAfterLoss(site: Site, log: Log, last: number): void {
+  /** A log that continues from less data is still the same order book to its clients. */
+  private continueAfterLoss(site: Site, log: Log): void {
     if (!this.acceptedLosses.delete(site)) return;
-    const { lineages, world } = this;
+    const { lineages } = this;
     // An OrderBook that may start empty anyway has lost nothing, and is unrelated to the site's earlier one.
     if (lineages.ofLog(log) === undefined && this.evidenceOfData(site) === undefined) return;
     const lineage = lineages.ofLog(log) ?? lineages.ofSite(site) ?? new Lineage();
     if (log.source === undefined) lineages.serves(site, log, lineage);
-    lineage.rewind(last);
-    lineage.wallet.forgive(log.exchange, (payout) => !lineages.isArchived(payout, world.stores.all));
     this.lastAcknowledged.delete(log);
   }
 
@@ -127,12 +123,8 @@ export class ClientRecord {
     this.of(this.world.other(site)).replacedAt = undefined;
   }
 
-  /** Only a planned switchover promises to keep the commands that the backups lack. */
-  restored(site: Site, { store, history, exchange, isPromotion }: Restore): void {
-    const { lineages } = this;
-    const lineage = lineages.ofHistory(history);
-    const isPlanned = isPromotion && this.world.other(site).condition('Ready')?.reason === 'Demoted';
-    if (!isPlanned) lineage?.wallet.forgive(exchange, (payout) => !lineages.isArchived(payout, [store]));
+  restored(site: Site, { history, isPromotion }: Restore): void {
+    const lineage = this.lineages.ofHistory(history);
     this.of(site).wasPromoted = isPromotion;
     if (isPromotion) this.promoted(site, lineage);
   }
@@ -144,7 +136,6 @@ export class ClientRecord {
     this.of(site).writtenFolders?.clear();
     const other = this.world.other(site);
     if ((this.lineages.ofSite(other) ?? lineage) === lineage) this.of(other).replacedAt ??= this.now;
-    this.newRestores.delete(site);
   }
 
   /** Records a command that the site has acknowledged as the last one of `log`. */
@@ -155,12 +146,11 @@ export class ClientRecord {
       this.note(`${site.name} acknowledges orders from ID ${id}`);
     this.of(site).notedAt = this.now;
     // The log may have started before the user accepted the loss.
-    this.continueAfterLoss(site, log, id - 1);
+    this.continueAfterLoss(site, log);
     const isChosen = isFirst && (this.newHistories.delete(site.book?.metadata.uid) || this.newHistories.has(log));
     const isUnrelated = isChosen || (isFirst && this.isDetachedCopy(site, log));
     const lineage = isUnrelated ? this.startedUnrelated(site) : (this.lineages.ofLog(log) ?? this.startedEmpty(site));
     this.lineages.serves(site, log, lineage);
-    if (isFirst && this.newRestores.delete(this.restoredSite(site, log))) lineage.rewind(log.base);
     const issuer = lineage.issued.get(id);
     if (issuer !== undefined) this.fail(`an order ID was issued twice: ${id}, by ${issuer.name} and ${site.name}`);
     lineage.issued.set(id, site);
@@ -170,13 +160,6 @@ export class ClientRecord {
       lineage.trades.set(sequence, takerId);
     }
     this.lastAcknowledged.set(log, id);
-  }
-
-  /** A standby can be promoted from a restored book before that has acknowledged an order, and continues from its target. */
-  private restoredSite(site: Site, log: Log): Site {
-    const other = this.world.other(site);
-    const isFromOther = this.of(site).wasPromoted === true && log.source === other.book?.metadata.uid;
-    return isFromOther && !this.newRestores.has(site) ? other : site;
   }
 
   /** A restored book whose own backup target holds nothing of its name is a copy that no fence and no record reaches. */

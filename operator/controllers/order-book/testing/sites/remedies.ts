@@ -249,7 +249,6 @@ function retarget(user: User, site: Site, [, toSequence]: RegExpExecArray): Prom
 async function restoreLater(user: User, site: Site, [, namespace = '', uid = '']: RegExpExecArray): Promise<void> {
   if (site.book?.spec.bootstrap === undefined) return;
   const { toSequence: _, ...recovery } = site.book.spec.bootstrap.recovery;
-  user.world.record.requestedNewRestore(site);
   await user.edit(site, (spec) => ({ ...spec, bootstrap: { recovery: { ...recovery, namespace, uid } } }));
 }
 

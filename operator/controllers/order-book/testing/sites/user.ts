@@ -107,7 +107,6 @@ export class User {
     const { book } = site;
     const source = book && this.recoveryOf(book, BUCKET);
     if (book === undefined || source === undefined || !(await this.remove(site, { withVolumes: true }))) return;
-    this.world.record.requestedNewRestore(site);
     await this.create(site, { ...book.spec, bootstrap: { recovery: { ...source, ...point } } });
   }
 

@@ -3,9 +3,8 @@ import type { Exchange, Outcome } from '../../../../../workloads/order-book/exch
 import { BUY, SELL, type Side } from '../../../../../workloads/order-book/matching/book.ts';
 import type { Log } from './raft.ts';
 
-/** A withdrawal that a site has acknowledged as command `sequence` of `log`. */
-export interface Payout {
-  readonly id: string;
+/** A withdrawal that a site has applied as command `sequence` of `log`. */
+interface Payout {
   readonly site: string;
   readonly log: Log;
   readonly sequence: number;
@@ -16,8 +15,6 @@ export interface Session {
   readonly site: string;
   readonly log: Log;
   readonly timeMs: number;
-  /** False in the documented window in which a replaced primary still accepts commands, all of which are lost. */
-  readonly isBinding: boolean;
   submit(command: Command): Outcome | undefined;
   nextId(): string;
   fail(message: string): void;
@@ -41,6 +38,7 @@ const BID = { symbol: 'BTC-EUR', type: 'limit', postOnly: false, price: 80_000, 
  */
 export class Wallet {
   private readonly customers = new Map<string, Customer>();
+  private unacknowledged: { readonly session: Session; readonly customer: Customer; readonly payout: Payout }[] = [];
 
   /** Takes every customer one step further, and adds a buyer if no bid rests. */
   visit(session: Session): void {
@@ -51,19 +49,24 @@ export class Wallet {
       const { available, held } = eurosOf(exchange, customer.account);
       hasBid ||= held > 0n;
       if (held > 0n) this.closeBid(session, customer);
-      // The manual tells a wallet service to make no payouts to a blocked account.
-      else if (available > 0n && !exchange.blocked.has(customer.account)) this.payOut(session, customer, available);
+      else if (available > 0n) this.payOut(session, customer, available);
     }
     if (!hasBid) this.addBuyer(session);
   }
 
-  /** Forgets the payouts that `exchange` lacks and that `isAdmitted` excuses, so that they may be made again. */
-  forgive(exchange: Exchange, isAdmitted: (payout: Payout) => boolean): void {
-    for (const customer of this.customers.values()) {
-      const { account, payout } = customer;
-      if (payout === undefined || exchange.blocked.has(account)) continue;
-      if (exchange.ledger.transfers.find(payout.id) === undefined && isAdmitted(payout)) customer.payout = undefined;
+  /** Pays out the withdrawals that the members of `log` acknowledge when they learn that command `sequence` is archived. */
+  acknowledge(log: Log, sequence: number): void {
+    const due = this.unacknowledged.filter(({ payout }) => payout.log === log && payout.sequence <= sequence);
+    this.unacknowledged = this.unacknowledged.filter((one) => !due.includes(one));
+    for (const { session, customer, payout } of due) {
+      checkUnpaid(session, customer, 'pays it again');
+      customer.payout = payout;
     }
+  }
+
+  /** The requests that wait for `log` fail, because its members restart. */
+  abandon(log: Log): void {
+    this.unacknowledged = this.unacknowledged.filter(({ payout }) => payout.log !== log);
   }
 
   private addBuyer(session: Session): void {
@@ -96,10 +99,11 @@ export class Wallet {
     const { account } = customer;
     const id = `withdrawal-${session.nextId()}`;
     const amount = available / (log.exchange.ledger.assets.get('EUR')?.unit ?? 1n);
-    const outcome = session.submit({ kind: 'transfer', type: 'withdrawal', id, timeMs, account, asset: 'EUR', amount });
-    if (outcome?.kind !== 'configured') session.fail(`the wallet could not pay ${account} at ${site}`);
-    checkUnpaid(session, customer, 'pays it again');
-    if (session.isBinding) customer.payout = { id, site, log, sequence: log.exchange.sequence };
+    const withdrawal = { kind: 'transfer', type: 'withdrawal', asset: 'EUR', isFinal: true } as const;
+    const outcome = session.submit({ ...withdrawal, id, timeMs, account, amount });
+    if (outcome?.kind === 'configured')
+      this.unacknowledged.push({ session, customer, payout: { site, log, sequence: log.exchange.sequence } });
+    else if (!log.exchange.blocked.has(account)) session.fail(`the wallet could not pay ${account} at ${site}`);
   }
 
   /** Opens an account with a deposit, and returns its name. */
@@ -110,8 +114,8 @@ export class Wallet {
   }
 }
 
-function checkUnpaid({ site, isBinding, fail }: Session, { account, payout }: Customer, deed: string): void {
-  if (payout === undefined || !isBinding) return;
+function checkUnpaid({ site, fail }: Session, { account, payout }: Customer, deed: string): void {
+  if (payout === undefined) return;
   fail(`money was paid out twice: ${payout.site} paid ${account} with command ${payout.sequence}, and ${site} ${deed}`);
 }
 

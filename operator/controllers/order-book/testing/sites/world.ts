@@ -87,7 +87,7 @@ export class World implements Environment {
     submit({ kind: 'place', timeMs, account: 'alice', clientOrderId: '', ...terms, price: 100, quantity: 1 });
     const fail = (message: string): void => record.fail(message);
     const nextId = (): string => this.nextId();
-    const session = { site: site.name, log, timeMs, isBinding: true, submit, nextId, fail };
+    const session = { site: site.name, log, timeMs, submit, nextId, fail };
     record.lineages.ofLog(log)?.wallet.visit(session);
   }
 }

@@ -1,0 +1,48 @@
+import { bookRequests } from '@sluice/contract';
+import { expect, test } from 'vitest';
+import { followRemedy } from '../testing/sites/remedies.ts';
+import { startSites } from '../testing/sites/scenario.ts';
+
+// The client's record fails each of these tests if an ID is issued twice, or if a payout is repeated or traded.
+
+const ACCEPT = bookRequests.keyOf('acceptDataLoss');
+const options = { timeout: 120_000 };
+
+test('a restore to a new book issues no ID again, and repeats no payout', options, async () => {
+  const { east, act, serves, wait } = await startSites({ hasBalances: true });
+  await wait(40);
+  await act(east, 'restore to a new book of the same name', 0.5);
+  await wait(5);
+  await serves(east);
+  await wait(40);
+  expect(east.book?.status?.recovery?.phase).toBe('Completed');
+});
+
+test('a loss that the backups can repair is neither offered nor accepted', options, async () => {
+  const { user, east, act, reaches, serves, wait } = await startSites({ hasBalances: true });
+  await wait(40);
+  await act(east, 'lose a volume');
+  await reaches(east, 'DataLost');
+  expect(east.condition('Ready')?.message).not.toContain(ACCEPT);
+  await user.annotate(east, { [ACCEPT]: `1-${east.book?.status?.sequence}` });
+  await wait(30);
+  expect(east.condition('Ready')?.reason).toBe('DataLost');
+  await followRemedy(user, east);
+  await serves(east);
+  await wait(40);
+});
+
+test.for([
+  [1, 'lose a volume', 'DataLost'],
+  [3, 'lose two volumes', 'QuorumLost'],
+] as const)('an accepted loss of a book with %i members skips IDs', options, async ([replicas, fault, reason]) => {
+  const { user, east, act, until, reaches, serves, wait } = await startSites({ replicas });
+  await act(east, 'remove spec.backup');
+  await wait(30);
+  await act(east, fault);
+  await reaches(east, reason);
+  await until(() => east.condition('Ready')?.message.includes(ACCEPT) === true);
+  await followRemedy(user, east);
+  await serves(east);
+  expect(east.kubelet.members.find(({ leads }) => leads)?.volume.log?.base).toBeGreaterThan(1e10);
+});

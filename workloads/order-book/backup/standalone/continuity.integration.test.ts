@@ -1,0 +1,109 @@
+import { execFile } from 'node:child_process';
+import { cpSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { request } from 'node:http';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { json } from 'node:stream/consumers';
+import { promisify } from 'node:util';
+import { expect, onTestFinished, test } from 'vitest';
+import { root } from '../../../../test-harness/docs/blocks.ts';
+import { BookProcess } from '../../testing/book-process.ts';
+
+const SYMBOLS = `symbols: [{ name: BTC-EUR, tickSize: "0.01", lotSize: "0.0001" }]
+balances: { assets: [{ name: BTC, decimals: 8 }, { name: EUR, decimals: 6 }] }
+`;
+
+/** Real processes that share one backup target, each with its own data directory. */
+function site() {
+  const folder = mkdtempSync(join(tmpdir(), 'sluice-continuity-'));
+  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  const path = (name: string): string => join(folder, name);
+  const target = path('backups');
+
+  async function start(name: string) {
+    const socketPath = path(`${name}.sock`);
+    const flags = ['--backup-target', target, '--admin-socket', socketPath];
+    const process = new BookProcess({ symbols: SYMBOLS, data: path(name), flags });
+    onTestFinished(() => process.remove());
+    await process.start();
+    const post = (url: string, body: object, account = 'alice') =>
+      new Promise<Record<string, unknown>>((resolve, reject) => {
+        const headers = { 'content-type': 'application/json', 'sluice-account': account };
+        request({ socketPath, method: 'POST', path: url, headers }, (response) =>
+          json(response).then((reply) => resolve({ ...(reply as object), http: response.statusCode }), reject),
+        )
+          .on('error', reject)
+          .end(JSON.stringify(body));
+      });
+    const transfer = (id: string, type: string, amount = '1000') =>
+      post('/v1/transfers', { id, type, account: 'alice', asset: 'EUR', amount });
+    const buy = () => post('/v1/orders', { symbol: 'BTC-EUR', side: 'buy', price: '1.00', quantity: '1' });
+    return { process, transfer, buy };
+  }
+
+  function restore(name: string, ...flags: string[]) {
+    const location = ['--target', target, '--namespace', 'standalone', '--book', 'book', '--data', path(name)];
+    const program = join(root, 'bin/sluice-orderbook.js');
+    return promisify(execFile)(process.execPath, [program, 'backups', 'restore', ...location, ...flags]);
+  }
+  return { path, target, start, restore };
+}
+
+test('an older copy of the directory and an empty one do not listen, also while the target is unavailable', async () => {
+  const { path, target, start } = site();
+  const book = await start('data');
+  await book.transfer('in', 'deposit');
+  cpSync(path('data'), path('copy'), { recursive: true, filter: (file) => !file.includes('lock') });
+  expect(await book.transfer('out', 'withdrawal')).toMatchObject({ http: 201 });
+  await book.process.end('SIGKILL');
+
+  await expect(start('copy')).rejects.toThrow(/SLUICE_BACKUP_DIVERGED.*backups restore --uid/);
+  await expect(start('empty')).rejects.toThrow(/SLUICE_BACKUP_OWNERSHIP.*another --backup-name/);
+  renameSync(target, path('unmounted'));
+  await expect(start('copy')).rejects.toThrow('SLUICE_BACKUP_UNAVAILABLE');
+  expect(await (await start('data')).transfer('more', 'deposit')).toMatchObject({ http: 201 });
+}, 120_000);
+
+test('a restore after a crash has every acknowledged withdrawal, repeats no ID, and replaces the old directory', async () => {
+  const { start, restore } = site();
+  const book = await start('data');
+  await book.transfer('in', 'deposit');
+  await book.transfer('out', 'withdrawal', '900');
+  const lost = await book.buy();
+  await book.process.end('SIGKILL');
+
+  await restore('restored');
+  const restored = await start('restored');
+  expect(await restored.transfer('again', 'withdrawal', '900')).toMatchObject({ code: 'SLUICE_INSUFFICIENT_FUNDS' });
+  expect(Number((await restored.buy()).id)).toBeGreaterThan(Number(lost.id));
+  await expect(start('data')).rejects.toThrow('SLUICE_BACKUP_OWNERSHIP');
+}, 120_000);
+
+test('a restored directory does not listen if the old book has gone on since the restore', async () => {
+  const { start, restore } = site();
+  const book = await start('data');
+  await book.transfer('in', 'deposit');
+  await book.transfer('first', 'withdrawal', '1');
+  await restore('restored');
+  await book.transfer('second', 'withdrawal', '1');
+  await expect(start('restored')).rejects.toThrow('SLUICE_BACKUP_OWNERSHIP');
+  expect(await book.transfer('third', 'withdrawal', '1')).toMatchObject({ http: 201 });
+}, 120_000);
+
+test('while the target is unavailable, orders succeed and a withdrawal is not acknowledged', async () => {
+  const { path, target, start } = site();
+  const book = await start('data');
+  await book.transfer('in', 'deposit');
+  await book.transfer('first', 'withdrawal', '1');
+  renameSync(target, path('unmounted'));
+  writeFileSync(target, '');
+  const withdrawal = book.transfer('second', 'withdrawal', '1');
+  expect(await book.buy()).toMatchObject({ http: 201 });
+  expect(await withdrawal).toMatchObject({ http: 503, code: 'SLUICE_OUTCOME_UNKNOWN' });
+  rmSync(target);
+  renameSync(path('unmounted'), target);
+  expect(await book.transfer('second', 'withdrawal', '1')).toMatchObject({
+    http: 200,
+    balance: { available: '997.000000' },
+  });
+}, 120_000);
