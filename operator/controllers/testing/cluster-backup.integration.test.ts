@@ -10,6 +10,7 @@ import {
   Lease,
   Namespace,
   type ObjectKey,
+  PersistentVolumeClaim,
   type ReconcileContext,
   type Resource,
   StatefulSet,
@@ -101,6 +102,14 @@ test('the Role of a namespace-scoped installation permits the records, and no ot
   expect(await readRecord(ctx, namespace, book)).toEqual(record);
   const other = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { namespace, name: 'sluice-catalog' } };
   await expect(account.client.create(ConfigMap, other)).rejects.toMatchObject({ status: 403 });
+});
+
+test('the operator may create the claim of a backup volume', async () => {
+  const key = await newKey();
+  const backup = { schedule: '0 * * * *', target: { volume: { claimName: 'backups' } }, initialVolumeSize: '1Gi' };
+  await create(OrderBook, key, { auth, backup, symbols: [{ name: 'A-B', tickSize: '1', lotSize: '1' }] });
+  const claim = await client.get(PersistentVolumeClaim, { ...key, name: 'backups' });
+  expect([claim?.spec?.resources?.requests, claim?.metadata.ownerReferences]).toEqual([{ storage: '1Gi' }, undefined]);
 });
 
 test.each(['is in place', 'is already being deleted'])(

@@ -10,7 +10,7 @@ import type { BookPlan } from '../effects.ts';
 import { sizeOf } from '../members/replication.ts';
 import { roleLabels } from '../members/roles.ts';
 import { nextReplacement, rollingStep } from '../members/rolling-update.ts';
-import { mayShareNodes } from '../members/spread.ts';
+import { mayShareNodes, relaxInMs } from '../members/spread.ts';
 import type { Model } from '../model.ts';
 import { type ChildrenInput, childrenOf, matchesSpec } from '../objects.ts';
 import type { Effective } from '../observed.ts';
@@ -22,7 +22,7 @@ import { lostLeases } from './lost-leases.ts';
 
 /** The changes to the children that a phase calls for. */
 export interface Changes extends Pick<BookPlan, 'before' | 'apply' | 'delete' | 'after'> {
-  /** When the next step of a rolling update is due. */
+  /** When the next step of a rolling update, or the relaxing of the spread, is due. */
   readonly delayMs?: number | undefined;
 }
 
@@ -44,7 +44,10 @@ export function converge(observed: Effective, model: Model, nowMs: number, pods:
   const leader = model.report?.holder ?? '';
   const controlled = withControlledPods(observed);
   const rolling = rollingStep(controlled, leader, nowMs);
-  const input = childrenInput(observed, model, pods);
+  const input = {
+    ...childrenInput(observed, model, pods),
+    mayShareNodes: mayShareNodes(observed, matchesSpec(book, model.image, statefulSet), nowMs),
+  };
   const recreation = recreateStatefulSet(observed, input);
   if (recreation !== undefined) return recreation;
   const repairs = volumeRepairs(observed, leader, nowMs);
@@ -63,7 +66,8 @@ export function converge(observed: Effective, model: Model, nowMs: number, pods:
     ],
     delete: repairs.length > 0 ? repairs : unwanted(),
     after: [...syncBackupRecords(observed), ...requestSnapshot(observed, model.transition)],
-    delayMs: rolling.delayMs,
+    // A rolling update waits for all members, so at most one of the two is due.
+    delayMs: rolling.delayMs ?? (relaxInMs(observed, nowMs) || undefined),
   };
 }
 
@@ -108,7 +112,6 @@ function childrenInput(observed: Effective, model: Model, pods: Pods): ChildrenI
     leader: report === undefined || report.holder === '' ? memberName(book.metadata.name, 0) : report.holder,
     templateStorage: templateStorage(book, statefulSet),
     size: pods === 'stopped' ? { ...size, pods: 0 } : size,
-    mayShareNodes: mayShareNodes(observed, matchesSpec(book, image, statefulSet)),
     keptTemplate,
     backup: {
       live: backup.statefulSet,

@@ -65,15 +65,17 @@ describe('without spread', () => {
 
   test('a member whose volume is on a shared node can restart after nodes were added', () => {
     const message = "0/2 nodes are available: 1 node(s) didn't match pod topology spread constraints.";
-    const pending: Pod = {
+    const pendingFor = (seconds: number): Pod => ({
       apiVersion: 'v1',
       kind: 'Pod',
-      metadata: { name: 'spot-2' },
+      metadata: { name: 'spot-2', creationTimestamp: new Date(-seconds * 1_000).toISOString() },
       status: { conditions: [{ type: 'PodScheduled', status: 'False', reason: 'Unschedulable', message }] },
-    };
-    const stuck = { statefulSet: createdSet(observe({})), pods: [...onNodes('a', 'a'), pending] };
+    });
+    const stuck = { statefulSet: createdSet(observe({})), pods: [...onNodes('a', 'a'), pendingFor(60)] };
     expect(requiredIn(observe({}, { ...stuck, claims: [claimOf(2)] }))).toHaveLength(1);
     const bound = { ...claimOf(2), spec: { ...claimOf(2).spec, volumeName: 'local' } };
+    const early = observe({}, { ...stuck, pods: [pendingFor(59)], claims: [bound] });
+    expect([requiredIn(early)?.length, planned(early).requeueAfterMs]).toEqual([1, 1_000]);
     const relaxed: StatefulSet = createdSet(observe({}, { ...stuck, claims: [bound] }));
     expect(requiredIn(observe({}, { statefulSet: relaxed, pods: onNodes('a', 'b', 'c') }))).toEqual([]);
   });

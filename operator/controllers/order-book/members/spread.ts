@@ -18,6 +18,8 @@ const HOSTNAME_LABEL = 'kubernetes.io/hostname';
 
 /** With fewer domains, the scheduler puts one member into each. With as many, an even spread gives none a quorum. */
 const MIN_DOMAINS = 3;
+/** Members that start together can wait briefly for each other, until the emptier nodes have their members back. */
+const RELAX_AFTER_MS = 60_000;
 
 /**
  * Returns the topology spread constraints. The topology key in `spec.spread` is required, or else the node, unless
@@ -43,18 +45,25 @@ export function spreadOf(book: OrderBook, mayShareNodes = false): Constraint[] {
  * Whether separate nodes are only preferred. A volume can tie a member to the node that it shares with another, and the
  * member could then never restart. `isUnchanged` means that nothing else replaces the pods.
  */
-export function mayShareNodes({ book, statefulSet, pods, claims }: Effective, isUnchanged: boolean): boolean {
+export function mayShareNodes(observed: Effective, isUnchanged: boolean, nowMs: number): boolean {
+  const { statefulSet, pods } = observed;
   if (statefulSet === undefined) return false;
-  if (requiredConstraint(statefulSet, HOSTNAME_LABEL) === undefined) {
-    const nodes = pods.flatMap((pod) => pod.spec?.nodeName ?? []);
-    const isRelaxed = constraintsOf(statefulSet).some(({ nodeTaintsPolicy }) => nodeTaintsPolicy === 'Honor');
-    return (isRelaxed && isUnchanged) || new Set(nodes).size < nodes.length;
-  }
-  return pods.some((pod) => {
-    const volume = claimName(book.metadata.name, ordinalOf(book.metadata.name, pod.metadata.name) ?? 0);
+  if (requiredConstraint(statefulSet, HOSTNAME_LABEL) !== undefined) return relaxInMs(observed, nowMs) === 0;
+  const nodes = pods.flatMap((pod) => pod.spec?.nodeName ?? []);
+  const isRelaxed = constraintsOf(statefulSet).some(({ nodeTaintsPolicy }) => nodeTaintsPolicy === 'Honor');
+  return (isRelaxed && isUnchanged) || new Set(nodes).size < nodes.length;
+}
+
+/** Returns how much longer a member may be kept from its volume by the spreading, or undefined if none is. */
+export function relaxInMs({ book, pods, claims }: Effective, nowMs: number): number | undefined {
+  const { name } = book.metadata;
+  const delays = pods.flatMap((pod) => {
+    const volume = claimName(name, ordinalOf(name, pod.metadata.name) ?? 0);
     const isBound = claims.some(({ metadata, spec }) => metadata.name === volume && spec?.volumeName !== undefined);
-    return isBound && podFailureOf(pod)?.message.includes('pod topology spread constraints') === true;
+    if (!isBound || podFailureOf(pod)?.message.includes('pod topology spread constraints') !== true) return [];
+    return [Math.max(0, Date.parse(pod.metadata.creationTimestamp ?? '') + RELAX_AFTER_MS - nowMs)];
   });
+  return delays.length === 0 ? undefined : Math.min(...delays);
 }
 
 /** Rejects an upgrade after which a running member could not be scheduled again, because there are too few domains. */
