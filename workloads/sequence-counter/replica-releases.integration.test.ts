@@ -55,6 +55,8 @@ test.for([
         ordering,
         store: { ...store.settings, ledger: crypto.randomUUID() },
       });
+      // It first waits to see that the earlier replicas have stopped.
+      await expect.poll(() => fetch(`${recreated.url}/v1/peek`), { timeout: 60_000 }).toMatchObject({ ok: true });
       const next = await take(recreated.url, 'next');
       expect(next).toBeGreaterThan(last);
       if (ordering === 'Gapless') expect([next, await take(recreated.url, 'last')]).toEqual([last + 1, last]);
