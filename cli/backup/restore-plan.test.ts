@@ -17,6 +17,11 @@ const snapshot = (status: BackupStatus, book = 'spot'): Backup => ({
   status,
 });
 
+test('the new book gets the size to which the volumes of the source were expanded', () => {
+  const expanded = { ...source(), status: { backup: range, volumeSize: '2Ti' } };
+  expect(planRestore(expanded, 'copy', {}).book.spec.storage.size).toBe('2Ti');
+});
+
 test.each<[RecoveryTarget, object]>([
   [{}, {}],
   [{ toSequence: '40' }, { toSequence: '40' }],

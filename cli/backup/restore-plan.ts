@@ -1,4 +1,5 @@
 import { type Backup, type BackupPlace, isSameLocation, type OrderBook } from '@sluice/api';
+import { quantityValue } from '@sluice/runtime';
 import { UsageError } from '../plugin/errors.ts';
 import { currentCondition } from '../plugin/readiness.ts';
 
@@ -44,8 +45,12 @@ export function planRestore(source: OrderBook, name: string, target: RecoveryTar
     mayBeStale &&
       `archiving has stopped (${backedUp.reason}). Commands after ${source.status?.backup?.lastTime} may be missing.`,
   ].filter((warning) => typeof warning === 'string');
+  // The volumes of the source may have been expanded beyond its spec.
+  const { volumeSize = shared.storage.size } = source.status ?? {};
+  const hasGrown = (quantityValue(volumeSize) ?? 0) > (quantityValue(shared.storage.size) ?? 0);
   const spec = {
     ...shared,
+    ...(hasGrown && { storage: { ...shared.storage, size: volumeSize } }),
     ...(backup !== undefined && backup.target.volume === undefined && { backup }),
     bootstrap: { recovery: { orderBookName, ...point } },
   };

@@ -578,6 +578,15 @@ export const conditionReasons: readonly ConditionReasons[] = [
     ],
   },
   {
+    type: 'BackupsIntact',
+    kinds: [BOOK],
+    reasons: [
+      ['NoLossFound', 'True', 'No retained backup was found missing or damaged in the last day.', 'ok'],
+      ['BackupsLost', 'False', 'In the last day, retained objects were found missing or damaged.', 'warning'],
+      ['KeyMissing', 'False', 'Retained backups need an encryption key that no Secret has.', 'warning'],
+    ],
+  },
+  {
     type: 'BackupVerified',
     kinds: [BOOK],
     reasons: [

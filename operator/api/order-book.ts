@@ -450,6 +450,8 @@ export const orderBookKind: KindDefinition<OrderBook> = {
       'The connection to the broker uses TLS, and credentials are read only from the required Secret key. Present only when spec.publish is set.',
     BackedUp:
       'Every command is being archived to the backup target within seconds. Orders never wait for an upload. Present only when spec.backup is set.',
+    BackupsIntact:
+      'The retained backups have lost no object in the last day, and their encryption keys are available. Present only when spec.backup is set.',
     BackupVerified:
       'The latest backup was restored and matches the live order book. Present only when spec.backup is set and its verify field is true.',
     ...upToDateCondition,

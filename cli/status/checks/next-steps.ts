@@ -138,6 +138,10 @@ const adviceByType: ReadonlyMap<string, Advice> = new Map(
     VolumeSized: advice('Correct spec.storage or the StorageClass, as the message describes.', EDIT),
     Published: advice('Correct the stream as the message describes, or set a new spec.publish.subject.', LOGS),
     BackedUp: advice('Check the backup pod. New commands are not backed up until it recovers.', BACKUP_LOGS),
+    BackupsIntact: advice(
+      'Follow the message, and check what can still be restored.',
+      'kubectl sluice backup list $name',
+    ),
     BackupVerified: advice(
       'Check the backup target for damaged objects, and take a new snapshot.',
       'kubectl sluice backup create $name',

@@ -375,6 +375,17 @@ groups:
           description: "OrderBook {{ $labels.namespace }}/{{ $labels.name }}: The latest verification failed, or no snapshot has been verified yet. Run: kubectl sluice status OrderBook/{{ $labels.name }} -n {{ $labels.namespace }}"
           runbook_url: docs/operations/runbooks.md#sluicebackupunverified
           dashboard_url: /d/sluice-order-book?var-namespace={{ $labels.namespace }}&var-name={{ $labels.name }}{{ with $labels.cluster }}&var-cluster={{ urlquery . }}{{ end }}
+      - alert: SluiceBackupsLost
+        expr: max by (cluster, namespace, name) (label_replace(sluice_resource_condition{kind="OrderBook", type="BackupsIntact"}, "namespace", "$1", "exported_namespace", "(.+)")) == 0
+        labels:
+          severity: warning
+          priority: P2
+          kind: OrderBook
+        annotations:
+          summary: Retained backups of an order book cannot be restored.
+          description: "OrderBook {{ $labels.namespace }}/{{ $labels.name }}: In the last day, retained objects were found missing or damaged, or they need an encryption key that no Secret has. The restorable range leaves them out, and a new snapshot follows by itself. Run: kubectl sluice status OrderBook/{{ $labels.name }} -n {{ $labels.namespace }}"
+          runbook_url: docs/operations/runbooks.md#sluicebackupslost
+          dashboard_url: /d/sluice-order-book?var-namespace={{ $labels.namespace }}&var-name={{ $labels.name }}{{ with $labels.cluster }}&var-cluster={{ urlquery . }}{{ end }}
       - alert: SluiceBackupGaps
         expr: |-
           max by (cluster, namespace, name) (label_replace(sluice_orderbook_backup_gaps, "name", "$1", "pod", "(.+)-backup-0"))

@@ -17,6 +17,10 @@ const repair: Step = {
   id: 'target',
   text: 'Repair the backup target or its Secret, [depending on the reason](../order-book/backup.md#monitoring-backups)',
 };
+const recoverObjects: Step = {
+  id: 'objects',
+  text: 'If a lifecycle rule or another client deleted objects, stop it, and recover them from the bucket’s earlier versions',
+};
 const snapshot: Step = {
   id: 'backup',
   text: 'Once the target works, take a new snapshot',
@@ -68,6 +72,25 @@ export const backupAlerts: readonly Alert[] = [
     },
   },
   {
+    name: 'SluiceBackupsLost',
+    priority: 'P2',
+    subject: 'OrderBook',
+    summary: 'Retained backups of an order book cannot be restored.',
+    expr: `${condition('BackupsIntact', 'OrderBook')} == 0`,
+    runbook: {
+      symptom:
+        'In the last day, retained objects were found missing or damaged, or they need an encryption key that no Secret has. The restorable range leaves them out, and a new snapshot follows by itself.',
+      diagnosis,
+      remedy: [
+        {
+          id: 'key',
+          text: 'For the reason `KeyMissing`, put the earlier key in a Secret, and list it in [`spec.backup.previousKeys`](../order-book/backup.md#key-rotation)',
+        },
+        recoverObjects,
+      ],
+    },
+  },
+  {
     name: 'SluiceBackupGaps',
     priority: 'P2',
     subject: 'OrderBook',
@@ -78,13 +101,7 @@ export const backupAlerts: readonly Alert[] = [
       symptom:
         'In the last 30 minutes, the backup pod found an interval that cannot be restored because objects are missing or damaged.',
       diagnosis,
-      remedy: [
-        {
-          id: 'objects',
-          text: 'If a lifecycle rule or another client deleted objects, stop it, and recover them from the bucket’s earlier versions',
-        },
-        snapshot,
-      ],
+      remedy: [recoverObjects, snapshot],
     },
   },
 ];

@@ -34,7 +34,7 @@ export function resourceVariables(kind: KindName): Pick<DashboardDefinition, 'va
 export function failingConditions(kind?: KindName): Query {
   const of = (types: string): Query =>
     state(condition, 'max', { by: [...IDENTITY, 'type'], where: { ...ofKind(kind), type: `=~"${types}"` } });
-  const shouldBeTrue = of('Accepted|Ready|Exposed|Published|BackedUp|BackupVerified');
+  const shouldBeTrue = of('Accepted|Ready|Exposed|Published|BackedUp|BackupVerified|BackupsIntact');
   const shouldBeFalse = of('Stalled|LedgerRegressed|Diverged');
   const isActive = state(active, 'max', { by: IDENTITY });
   return promql`(${shouldBeTrue} == 0 or ${shouldBeFalse} == 1) unless ignoring (type) ${isActive} == 0`;

@@ -57,12 +57,20 @@ export const backupReport = codec({
   conflict: field('sluice.dev/ownership-conflict', type.json(conflictIn)),
   /** When the backup pod last found that the target had lost backups or the ownership record. */
   lostAtMs: field('sluice.dev/backup-lost-at', type.utcTime),
+  /** The names of retained objects that failed their checksum, as JSON. A new backup pod starts from them. */
+  damagedObjects: field('sluice.dev/backup-damaged-objects', type.json(namesIn)),
+  /** The IDs of the encryption keys that retained snapshots need and the Secrets lack, as JSON. */
+  missingKeys: field('sluice.dev/backup-missing-keys', type.json(namesIn)),
+  /** Those of `keptSnapshots` that are missing or damaged, as JSON. Release 1.0.0 keeps none, and does not report this. */
+  missingSnapshots: field('sluice.dev/backup-missing-snapshots', type.json(namesIn)),
   restoreChecked: field(transitionKeys.checked, type.json(restoreCheckResultIn)),
 });
 
 /** What the operator tells the backup pod in its Lease. */
 export const backupDirectives = codec({
   requests: field(backupKeys.requests, requestUids),
+  /** The snapshots of on-demand Backups, as JSON. They do not expire, and no snapshot does while this is absent. */
+  keptSnapshots: field('sluice.dev/kept-snapshots', type.json(namesIn)),
   restoreCheck: field(transitionKeys.check, type.json(restoreCheckIn)),
   /** The UID of the history to close for a restore in place, so that no standby can be promoted from it. */
   close: field('sluice.dev/close-history', type.identifier),
@@ -75,6 +83,10 @@ export const backupDirectives = codec({
   /** The URL of the last backup target that the order book has left with backups in it. */
   formerTarget: field('sluice.dev/former-backup-target', type.nonEmptyText),
 });
+
+function namesIn(value: unknown): readonly string[] | undefined {
+  return Array.isArray(value) && value.every((name) => typeof name === 'string') ? value : undefined;
+}
 
 function conflictIn(value: unknown): OwnershipConflict | undefined {
   const { type: kind, others, data } = propertiesOf(value);

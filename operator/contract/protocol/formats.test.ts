@@ -153,6 +153,9 @@ describe('the released format of', () => {
       { type: 'EarlierHistory', folder: 'ns/spot/u', lastTime: TIME },
       `{"type":"EarlierHistory","folder":"ns/spot/u","lastTime":"${TIME}"}`,
     ],
+    damagedObjects: ['backup-damaged-objects', ['log-1-2'], '["log-1-2"]'],
+    missingKeys: ['backup-missing-keys', ['ab12'], '["ab12"]'],
+    missingSnapshots: ['backup-missing-snapshots', [], '[]'],
     lostAtMs: ['backup-lost-at', timeMs, TIME],
     restoreChecked: [
       'restore-checked',
@@ -161,6 +164,7 @@ describe('the released format of', () => {
     ],
   });
   hasFormats('backupDirectives', backupDirectives, {
+    keptSnapshots: ['kept-snapshots', ['snapshot-9'], '["snapshot-9"]'],
     requests: ['backup-requests', ['a', 'b'], 'a,b'],
     mayUndo: ['may-undo-promotion', true, 'true'],
     ignoredHistory: ['ignored-history', 'u', 'u'],

@@ -63,9 +63,15 @@ test.for([
   expect(seen(book, report, status).events).toEqual([]);
 });
 
-test('a snapshot expires when the restorable range of its history moves past it', () => {
+test('an on-demand Backup outlives the restorable range, and expires only when its snapshot is missing', () => {
+  const book = bookWith({ backup: { uid: 'book', firstTime: '2026-12-24T10:00:00Z' } });
+  expect(seen(book, { missingSnapshots: [] }, completed).summary).toBe('Completed True Completed');
+  expect(seen(book, { missingSnapshots: ['snapshot-9'] }, completed).summary).toBe('Expired False Expired');
+});
+
+test('a scheduled snapshot expires when the restorable range of its history moves past it', () => {
   const from = (uid: string, firstTime: string) =>
-    seen(bookWith({ backup: { uid, firstTime } }), {}, completed).summary;
+    seen(bookWith({ backup: { uid, firstTime } }), {}, completed, { [SNAPSHOT_ANNOTATION]: 'snapshot-9' }).summary;
   expect(from('book', takenAt)).toBe('Completed True Completed');
   expect(from('book', '2026-12-24T10:00:00Z')).toBe('Expired False Expired');
   expect(from('book-2', '2026-12-24T10:00:00Z')).toBe('Completed True Completed');
@@ -77,6 +83,7 @@ test('a Backup records its target, and does not expire when the prefix changes',
   expect(status).toMatchObject(at('old'));
   expect(seen(bookWith({}, at('new')), { snapshots: [snapshot] }, status).status).toMatchObject(at('old'));
   const later = { backup: { uid: 'book', firstTime: '2026-12-25T09:00:00Z' } };
-  expect(seen(bookWith(later, at('new')), {}, status).summary).toBe('Completed True Completed');
-  expect(seen(bookWith(later, at('old')), {}, status).summary).toBe('Expired False Expired');
+  const missing = { missingSnapshots: ['snapshot-9'] };
+  expect(seen(bookWith(later, at('new')), missing, status).summary).toBe('Completed True Completed');
+  expect(seen(bookWith(later, at('old')), missing, status).summary).toBe('Expired False Expired');
 });

@@ -1,4 +1,4 @@
-import { type BackupStatus, isSameLocation } from '@sluice/api';
+import { type BackupStatus, isSameLocation, PREVIOUS_RELEASE } from '@sluice/api';
 import { backupName, type SnapshotRecord } from '@sluice/contract';
 import type { ConditionInput } from '@sluice/runtime';
 import { describeProblem, SNAPSHOT_ANNOTATION } from '../children/backup-report.ts';
@@ -91,8 +91,12 @@ function placeOf({ target, encryption }: Facts = {}): Facts {
  * Whether retention has removed the Backup's snapshot. It removes snapshots only from the backup history that the order
  * book currently writes.
  */
-function isPruned({ book }: Observed, { uid, target, time = '' }: Facts): boolean {
+function isPruned({ backup, book, report }: Observed, { uid, target, snapshot = '', time = '' }: Facts): boolean {
   if (target !== undefined && !isSameLocation(target, book?.spec.backup?.target)) return false;
+  // The snapshot of an on-demand Backup outlives the restorable range. Only the backup pod knows whether it is still there.
+  const isOnDemand = backup.metadata.annotations?.[SNAPSHOT_ANNOTATION] === undefined;
+  if (isOnDemand && book?.status?.version !== PREVIOUS_RELEASE)
+    return report !== undefined && report.uid === uid && report.missingSnapshots?.includes(snapshot) === true;
   const range = book?.status?.backup;
   return range !== undefined && range.uid === uid && Date.parse(time) < Date.parse(range.firstTime);
 }

@@ -32,6 +32,8 @@ export interface BackupReport {
   readonly range: RestorableRange | undefined;
   /** The reported snapshots, oldest first. */
   readonly snapshots: readonly SnapshotRecord[];
+  /** The snapshots of on-demand Backups that are missing or damaged. Undefined if the pod keeps none. */
+  readonly missingSnapshots?: readonly string[] | undefined;
 }
 
 /** Parses the report in a backup pod's Lease. Returns undefined until the pod has reported. */
@@ -48,6 +50,7 @@ export function readBackup(lease: Lease | undefined): BackupReport | undefined {
     uid: uid ?? '',
     range: uid === undefined ? undefined : report.range,
     snapshots: uid === undefined ? [] : (report.snapshots ?? []),
+    missingSnapshots: report.missingSnapshots,
   };
 }
 

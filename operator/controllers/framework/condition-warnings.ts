@@ -24,6 +24,7 @@ const ACTIONS: Readonly<Record<string, string>> = {
   Published: 'Publish',
   BackedUp: 'Backup',
   BackupVerified: 'Backup',
+  BackupsIntact: 'Backup',
 };
 
 /**

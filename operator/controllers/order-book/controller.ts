@@ -16,7 +16,7 @@ import {
   ServiceAccount,
   StatefulSet,
 } from '@sluice/runtime';
-import { systemClock } from '@sluice/runtime/clock';
+import { type Clock, systemClock } from '@sluice/runtime/clock';
 import { isPendingRequest } from '../children/backup-report.ts';
 import { childrenOfKind, ourChildren, ownerByLabels } from '../children/labels.ts';
 import type { WorkloadOptions } from '../children/platform.ts';
@@ -36,6 +36,7 @@ import { plan } from './plan.ts';
 
 export interface OrderBookOptions extends WorkloadOptions {
   readonly catalog: Pick<ImageCatalog, 'orderBook' | 'imagePullSecrets'>;
+  readonly clock?: Clock;
 }
 
 /**
@@ -50,6 +51,7 @@ export function orderBookController({
   excluded = new Set(),
   fleetUpgrades = false,
   homeNamespace,
+  clock = systemClock,
 }: OrderBookOptions): Controller {
   const throttle = createHighWaterThrottle(highWaterEveryMs);
   const fleet = fleetUpgrades ? createFleet(OrderBook) : undefined;
@@ -63,7 +65,7 @@ export function orderBookController({
       fleet: await fleet?.observe(ctx, book),
     }),
     plan,
-    perform: (ctx, book, effect) => perform(ctx, book, effect, { throttle, clock: systemClock }),
+    perform: (ctx, book, effect) => perform(ctx, book, effect, { throttle, clock }),
   };
   const children = controller(OrderBook, { release: (key, ctx) => releaseOversized(ctx, OrderBook, key) })
     .owns(StatefulSet, ourChildren)

@@ -49,7 +49,7 @@ import {
   settingsDigest,
   socketFolder,
 } from './settings.ts';
-import { TEMPLATE_ANNOTATION, type TemplateStorage } from './volumes/claims.ts';
+import { LEAST_SIZE_ANNOTATION, TEMPLATE_ANNOTATION, type TemplateStorage } from './volumes/claims.ts';
 
 const CONFIG_FOLDER = '/etc/sluice';
 const CONFIG_FILE = 'symbols.yaml';
@@ -165,7 +165,7 @@ function statefulSet(book: EffectiveBook, input: ChildrenInput): PlannedApply {
   const { templateStorage, size, awaitedHistory } = input;
   const { name } = book.metadata;
   const { deletionPolicy } = book.spec;
-  const { requested } = templateStorage;
+  const { requested, least } = templateStorage;
   const annotations = {
     [ISOLATION_ANNOTATION]: isolationOf(book),
     [IMAGE_ANNOTATION]: input.image,
@@ -174,6 +174,7 @@ function statefulSet(book: EffectiveBook, input: ChildrenInput): PlannedApply {
     ...(book.spec.backup !== undefined && wantedMembers(book, size)),
     ...claimRecords.write({ awaitedHistory }),
     ...(requested !== undefined && { [TEMPLATE_ANNOTATION]: requested }),
+    ...(least !== undefined && { [LEAST_SIZE_ANNOTATION]: least }),
   };
   const object: StatefulSet = {
     apiVersion: 'apps/v1',

@@ -152,7 +152,16 @@ function conditionsOf(observed: Effective, model: Model, backups: BackupSummary,
     'Hibernated',
     'RequestUnfulfilled',
     'Exposed',
-    ...['MembersSpread', 'NodeSuspect', 'UpToDate', 'BackedUp', 'BackupVerified', 'Transitioning', 'Degraded'],
+    ...[
+      'MembersSpread',
+      'NodeSuspect',
+      'UpToDate',
+      'BackedUp',
+      'BackupVerified',
+      'BackupsIntact',
+      'Transitioning',
+      'Degraded',
+    ],
   ];
   const kept = book.status?.conditions?.filter(({ type }) => current.has(type) || !removable.includes(type));
   return setConditionsWithKstatus(kept, all, notReadyReasons, { generation: book.metadata.generation ?? 1, nowMs });

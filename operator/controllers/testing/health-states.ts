@@ -1,5 +1,5 @@
 import { AppDeployment, Backup, OrderBook, SequenceCounter } from '@sluice/api';
-import { backupKeys, backupName, ledgerName, reportKeys, standbyKeys } from '@sluice/contract';
+import { backupKeys, backupName, backupReport, ledgerName, reportKeys, standbyKeys } from '@sluice/contract';
 import { type Conditioned, type KubeObject, Lease, type Resource, rfc3339, Service } from '@sluice/runtime';
 import { ApiServerModel, createModelCluster, type Stage, seededRandom, VirtualClock } from '@sluice/runtime/testing';
 import { appDeploymentController } from '../app-deployment/controller.ts';
@@ -146,7 +146,7 @@ async function recordBackup({ subject, annotateLease, now }: Cluster): Promise<v
     [backupKeys.snapshots]: JSON.stringify([snapshot]),
   });
   await request.record('completed');
-  await report({ [backupKeys.range]: range(rfc3339(now())), [backupKeys.snapshots]: '[]' });
+  await report(backupReport.write({ snapshots: [], missingSnapshots: [snapshot.name] }));
   await request.record('expired', 3700);
 }
 

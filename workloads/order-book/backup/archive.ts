@@ -18,7 +18,7 @@ import {
 import { Fence } from './fencing/fence.ts';
 import { RecordStore } from './ownership/record-store.ts';
 import { rangeOf } from './range.ts';
-import { damaged, type EncryptionKey, type Keyring, seal, unseal } from './seal.ts';
+import { damaged, type EncryptionKey, type Keyring, keyIdIn, seal, unseal } from './seal.ts';
 import type { Target } from './target.ts';
 
 /** Identifies the last archived batch, so that it can be compared with the members' log. */
@@ -174,6 +174,29 @@ export class Archive {
     }
     if (failure !== undefined) throw failure;
     return undefined;
+  }
+
+  /** Reads an object only to check it. Resolves to its stored size, which is 0 if it is missing, and to why it is unreadable. */
+  async inspect(name: string): Promise<{ readonly bytes: number; readonly problem?: CodedError }> {
+    const { all } = await this.keys();
+    const stored = await this.target.read(this.folder + name);
+    if (stored === undefined) return { bytes: 0 };
+    try {
+      await unseal({ history: this.history, name }, stored, all);
+      return { bytes: stored.length };
+    } catch (error) {
+      if (!hasCode(error, errors.backupDamaged, errors.backupSecret)) throw error;
+      return { bytes: stored.length, problem: error };
+    }
+  }
+
+  async keyIdOf(name: string): Promise<string | undefined> {
+    const stored = await this.target.read(this.folder + name);
+    return stored && keyIdIn(stored);
+  }
+
+  async has(name: string): Promise<boolean> {
+    return (await this.target.read(this.folder + name)) !== undefined;
   }
 
   /** Excludes a snapshot from restores without deleting it. */

@@ -6,13 +6,14 @@ import { errors, hasCode } from '../errors.ts';
 import type { Exchange } from '../exchange/exchange.ts';
 import { encodeExchange } from '../log/snapshot.ts';
 import type { Archive, Progress } from './archive.ts';
-import { type Contents, type Point, snapshotName } from './contents.ts';
-import { isoOf, rangeOf } from './range.ts';
+import { type Contents, type Point, snapshotName, watermarkName, withoutDetached } from './contents.ts';
+import { hasShrunk, isoOf, rangeOf } from './range.ts';
 import { divergedError, type Resumption, resume } from './resume.ts';
 import { type ArchiveEnd, DivergenceError, Follower, type LogSink } from './service/follower.ts';
 import { Housekeeper, isComplete } from './service/housekeeper.ts';
 import type { Backups } from './service/lease-report.ts';
 import { Shipper } from './service/shipper.ts';
+import { SnapshotKeys } from './service/snapshot-keys.ts';
 import { digestOf, verifyLog, verifySnapshot } from './verify.ts';
 
 export interface ArchiverOptions {
@@ -27,6 +28,8 @@ export interface ArchiverOptions {
   /** Called when a client waits for the next `flush`. */
   readonly onAwaited?: () => void;
 }
+
+const MAX_REPORTED_DAMAGE = 100;
 
 /** A snapshot that has been written but not reported yet. */
 interface Uploaded {
@@ -45,8 +48,10 @@ export class Archiver {
    * current encryption key.
    */
   needsSnapshot: boolean;
-  /** When this process last found that objects of the newest state were missing or damaged. */
+  /** When this process last found that retained objects were missing or damaged. */
   lostAtMs: number | undefined;
+  /** The snapshots of on-demand Backups. Until the operator has named them, no snapshot expires. */
+  kept: readonly string[] | undefined;
   /** The number of backup objects in the latest listing of the history. */
   objects = 0;
   /** The last command that every later restore or promotion will have. */
@@ -55,6 +60,16 @@ export class Archiver {
   private readonly shipper: Shipper;
   private readonly housekeeper: Housekeeper;
   private readonly sink: LogSink;
+  private readonly snapshotKeys: SnapshotKeys;
+  /** What the latest listing showed, whichever keys its objects need. `canary` is an object that only a loss deletes. */
+  private stored: {
+    readonly range: RestorableRange | undefined;
+    readonly keyIds?: string;
+    readonly canary?: string | undefined;
+  };
+  /** The damaged objects that have been reported as a loss. */
+  private knownDamage: ReadonlySet<string>;
+  private keptBefore: readonly string[] = [];
   private follower: Follower;
   /**
    * Whether the backup pod's copy of the order book was built from the members' data instead of from the backups, and
@@ -69,7 +84,7 @@ export class Archiver {
   private claimedSequence: number;
   private divergence: { readonly reason: string; isStored: boolean } | undefined;
 
-  private constructor(options: ArchiverOptions, resumption: Resumption) {
+  private constructor(options: ArchiverOptions, resumption: Resumption, reported: Backups | undefined) {
     const { archive, clock, retentionMs } = options;
     const { contents, end, restored } = resumption;
     this.options = options;
@@ -81,7 +96,12 @@ export class Archiver {
       unencryptedThrough: () => this.shipper.encryptedSince?.sequence ?? 0,
       onFailure: (error) => options.onFailure?.(error),
     });
-    for (const name of resumption.damaged) this.housekeeper.damaged.add(name);
+    // The report of a history without snapshots is about another history or target.
+    const earlier = contents.snapshots.length === 0 ? undefined : reported;
+    this.knownDamage = new Set(earlier?.damagedObjects);
+    for (const name of [...this.knownDamage, ...resumption.damaged]) this.housekeeper.damaged.add(name);
+    this.snapshotKeys = new SnapshotKeys(archive);
+    this.stored = { range: (earlier?.missingKeys?.length ?? 0) === 0 ? earlier?.range : undefined };
     this.sink = {
       append: (first, frame, progress) => this.shipper.append(first, frame, progress),
       skip: (from, progress) => this.skipped(from, progress),
@@ -92,8 +112,9 @@ export class Archiver {
     this.isFresh = restored === undefined;
     this.needsSnapshot = resumption.needsSnapshot;
     this.enablesEncryption = resumption.enablesEncryption;
-    this.state = resumption.state;
-    this.listed = { range: rangeOf(contents), isComplete: restored !== undefined };
+    const { damagedObjects, missingKeys, missingSnapshots } = earlier ?? {};
+    this.state = { ...resumption.state, damagedObjects, missingKeys, missingSnapshots };
+    this.listed = { range: earlier?.range ?? rangeOf(contents), isComplete: restored !== undefined };
     this.claimedSequence = end.sequence;
   }
 
@@ -102,7 +123,7 @@ export class Archiver {
    * to the Lease. Rejects with the errors of `resume`.
    */
   static async open(options: ArchiverOptions, reported?: Backups): Promise<Archiver> {
-    return new Archiver(options, await resume(options, reported));
+    return new Archiver(options, await resume(options, reported), reported);
   }
 
   /** The index of the replicated log entry after which the next connection to a member must start reading. */
@@ -236,18 +257,37 @@ export class Archiver {
     if (this.divergence !== undefined) return;
     await this.options.archive.fence.check();
     const { size } = this.housekeeper.damaged;
-    await this.housekeeper.run(contents);
+    // The operator names the snapshots for a new history or target just before it replaces this process.
+    const { kept, keptBefore } = this;
+    this.keptBefore = kept ?? keptBefore;
+    await this.housekeeper.run(
+      contents,
+      (name) => keptBefore.includes(name) || (kept?.includes(name) ?? name.startsWith('snapshot-')),
+    );
     const oldestMs = this.options.clock.now() - this.options.retentionMs;
-    const hasPruned = (contents.snapshots[1]?.timeMs ?? Number.POSITIVE_INFINITY) <= oldestMs;
+    const hasPruned =
+      (withoutDetached(contents, oldestMs).snapshots[1]?.timeMs ?? Number.POSITIVE_INFINITY) <= oldestMs;
     if (hasPruned || this.housekeeper.damaged.size !== size) await this.audit();
   }
 
-  /** Lists the history, and requests a new snapshot if the newest state cannot be restored from it. */
+  /** Audits the history if the keys have changed, or a single read shows that objects have disappeared. */
+  async auditIfChanged(): Promise<void> {
+    const { keyIds, canary } = this.stored;
+    if (keyIds === undefined) return;
+    if (keyIds !== (await this.keyIds()) || (canary !== undefined && !(await this.options.archive.has(canary))))
+      await this.audit();
+  }
+
+  /** Lists the history, and requests a new snapshot if it has lost objects. */
   async audit(): Promise<Contents> {
     const { snapshotsTaken } = this;
     const { watermark } = this.shipper;
     const wasComplete = !this.needsSnapshot && this.backups.range !== undefined;
+    const { lostAtMs, stored } = this;
     const contents = await this.refresh();
+    const hasNewGap = wasComplete && (this.stored.range?.gaps ?? 0) > (stored.range?.gaps ?? Number.POSITIVE_INFINITY);
+    if (hasNewGap) this.lostAtMs = this.options.clock.now();
+    if (this.lostAtMs !== lostAtMs) this.needsSnapshot = true;
     const hasLostWatermark = watermark !== undefined && contents.watermarks.length === 0;
     if (snapshotsTaken === this.snapshotsTaken && (!isComplete(contents) || hasLostWatermark)) {
       this.needsSnapshot = true;
@@ -267,15 +307,38 @@ export class Archiver {
   private async refresh(): Promise<Contents> {
     const { snapshotsTaken } = this;
     const reported = new Set(this.state.snapshots);
+    const { clock, retentionMs } = this.options;
+    const { kept } = this;
+    const keyIds = await this.keyIds();
     const contents = await this.housekeeper.list();
+    const readable = await this.snapshotKeys.readable(contents);
     // A listing from before the latest upload is out of date.
     if (snapshotsTaken !== this.snapshotsTaken) return contents;
-    this.listed = { range: rangeOf(contents), isComplete: isComplete(contents) };
+    const oldestMs = clock.now() - retentionMs;
+    const range = rangeOf(withoutDetached(contents, oldestMs));
+    const damaged = contents.unusable.map(({ name }) => name).filter((name) => this.housekeeper.damaged.has(name));
+    if (hasShrunk(this.stored.range, range, oldestMs) || damaged.some((name) => !this.knownDamage.has(name)))
+      this.lostAtMs = clock.now();
+    this.knownDamage = new Set(damaged);
+    this.stored = { range, keyIds, canary: contents.watermarks.map(watermarkName).at(-1) };
+    this.listed = {
+      range: rangeOf(withoutDetached(readable.contents, oldestMs)),
+      isComplete: isComplete(readable.contents),
+    };
+    if (contents.snapshots[0] !== undefined) this.snapshotKeys.forgetBefore(contents.snapshots[0]);
     this.objects = contents.objects;
-    const names = new Set(contents.snapshots.slice(-2 * REPORTED_SNAPSHOTS).map(snapshotName));
+    const names = new Set(contents.snapshots.map(snapshotName));
     const snapshots = this.state.snapshots.filter((record) => !reported.has(record) || names.has(record.name));
-    this.state = { ...this.state, snapshots };
+    const missingSnapshots = kept?.filter((name) => !names.has(name));
+    if (missingSnapshots?.some((name) => this.state.missingSnapshots?.includes(name) !== true))
+      this.lostAtMs = clock.now();
+    const damagedObjects = damaged.slice(-MAX_REPORTED_DAMAGE);
+    this.state = { ...this.state, snapshots, damagedObjects, missingKeys: readable.missingKeys, missingSnapshots };
     return contents;
+  }
+
+  private async keyIds(): Promise<string> {
+    return (await this.options.archive.keys()).all.map(({ id }) => id).join();
   }
 
   private async upload(requests: readonly string[]): Promise<Uploaded> {
@@ -298,6 +361,7 @@ export class Archiver {
       this.enablesEncryption = false;
       this.needsSnapshot = follower !== this.follower || exchange !== follower.exchange;
       const name = snapshotName(point);
+      this.snapshotKeys.record(name, key?.id);
       const record = { name, sequence: point.sequence, takenAt: isoOf(point.timeMs), bytes, verified: false, requests };
       return { point, digest: digestOf(content), record: { ...record, ...(key && { keyId: key.id }) } };
     } catch (error) {

@@ -151,15 +151,33 @@ export function reachOf({ segments }: Contents, { sequence }: Pick<Point, 'seque
   }
 }
 
+/** Returns the index of the snapshot from which the recovery window starts, or -1 if all are later than `oldestMs`. */
+function baseIndex(snapshots: readonly Point[], oldestMs: number): number {
+  // Search from the oldest snapshot, so that a snapshot with an incorrectly early timestamp does not cause the
+  // snapshots before it to expire.
+  const inWindow = snapshots.findIndex(({ timeMs }) => timeMs > oldestMs);
+  return (inWindow === -1 ? snapshots.length : inWindow) - 1;
+}
+
+/** Leaves out the snapshots before the recovery window that no log connects to it, such as those of on-demand Backups. */
+export function withoutDetached(contents: Contents, oldestMs: number): Contents {
+  const { snapshots } = contents;
+  const base = baseIndex(snapshots, oldestMs);
+  const { sequence = 0 } = snapshots[base] ?? {};
+  return {
+    ...contents,
+    snapshots: snapshots.filter(
+      (one, index) => index >= base || (one.sequence < sequence && reachOf(contents, one) >= sequence),
+    ),
+  };
+}
+
 /**
  * Yields the names of the objects that are needed only to restore to times before `oldestMs`, snapshots first. The
  * newest snapshot before that time is kept, because the recovery window starts from it.
  */
 export function* expired({ snapshots, segments, unusable }: Contents, oldestMs: number): Generator<string> {
-  // Search from the oldest snapshot, so that a snapshot with an incorrectly early timestamp does not cause the
-  // snapshots before it to expire.
-  const inWindow = snapshots.findIndex(({ timeMs }) => timeMs > oldestMs);
-  const base = (inWindow === -1 ? snapshots.length : inWindow) - 1;
+  const base = baseIndex(snapshots, oldestMs);
   const { sequence = 0 } = snapshots[base] ?? {};
   yield* snapshots.slice(0, Math.max(0, base)).map(snapshotName);
   // Yield unusable objects in reverse, so that a snapshot that failed verification is deleted before its marker.

@@ -45,16 +45,21 @@ export async function listHistories(target: Target, filter: HistoryFilter): Prom
   return histories;
 }
 
-type BookFilter = HistoryFilter & { readonly namespace: string; readonly book: string };
+interface BookFilter extends HistoryFilter {
+  readonly namespace: string;
+  readonly book: string;
+  /** The setting with which the user selects a history. Default: the flag `--uid`. */
+  readonly uidSetting?: string;
+}
 
 /** The histories of a book, newest first. Rejects with SLUICE_BACKUP_NONE, naming what does exist, if there are none. */
 export async function requireHistories(target: Target, filter: BookFilter): Promise<[History, ...History[]]> {
   const [newest, ...older] = await listHistories(target, filter);
   if (newest !== undefined) return [newest, ...older];
-  const { namespace, book, uid } = filter;
+  const { namespace, book, uid, uidSetting = '--uid' } = filter;
   const others = uid ? await listHistories(target, { namespace, book }) : [];
   if (others.length > 0) {
-    const message = `Order book ${namespace}/${book} has no backups with uid ${uid} in ${target.description}. Set spec.bootstrap.recovery.uid to one of: ${describe(others)}.`;
+    const message = `Order book ${namespace}/${book} has no backups with uid ${uid} in ${target.description}. Set ${uidSetting} to one of: ${describe(others)}.`;
     throw new CodedError(errors.backupNone, message);
   }
   const names = await bookNames(target, namespace);
@@ -72,7 +77,7 @@ export async function selectHistory(target: Target, filter: BookFilter): Promise
   // An order book that never started leaves a history without a snapshot.
   const histories = all.filter(({ range }) => range !== undefined);
   if (histories.length <= 1) return (histories[0] ?? all[0]).uid;
-  const message = `The backup target holds ${histories.length} histories of ${filter.namespace}/${filter.book}, listed from the newest. Set spec.bootstrap.recovery.uid to one of: ${describe(histories)}.`;
+  const message = `The backup target holds ${histories.length} histories of ${filter.namespace}/${filter.book}, listed from the newest. Set ${filter.uidSetting ?? '--uid'} to one of: ${describe(histories)}.`;
   throw new CodedError(errors.backupAmbiguous, message);
 }
 

@@ -28,6 +28,16 @@ export function rangeOf(contents: Contents): RestorableRange | undefined {
   };
 }
 
+/** Whether a range has lost something that retention, which keeps a snapshot from before `oldestMs`, did not delete. */
+export function hasShrunk(
+  before: RestorableRange | undefined,
+  after: RestorableRange | undefined,
+  oldestMs: number,
+): boolean {
+  if (before === undefined || after === undefined) return before !== undefined;
+  return Date.parse(after.fromTime) > Math.max(Date.parse(before.fromTime), oldestMs);
+}
+
 /**
  * Formats a restorable range for a message, such as `commands 3 to 9, 2026-01-01T00:00:00.000Z to
  * 2026-01-02T00:00:00.000Z`.

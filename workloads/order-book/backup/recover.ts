@@ -6,7 +6,7 @@ import { systemClock } from '@sluice/runtime/clock';
 import { errors } from '../errors.ts';
 import { laterVersion } from '../later-version.ts';
 import { bootstrapMarkerFile } from '../log/bootstrap-marker.ts';
-import { disk } from '../log/journal/disk.ts';
+import { disk, isDiskFull } from '../log/journal/disk.ts';
 import { segmentName } from '../log/journal/segment.ts';
 import { SnapshotStore } from '../log/journal/snapshot-store.ts';
 import { encodeExchange } from '../log/snapshot.ts';
@@ -41,18 +41,18 @@ export function recover(
   request: RestoreRequest,
   recoveryId?: string,
 ): Promise<RecoveryResult> {
-  const isBootstrap = recoveryId !== undefined && request.replaced === undefined;
+  const kind = request.replaced === undefined ? 'Bootstrap' : 'InPlace';
   const restoreState = (): Promise<Restored> => protectedRestore(archive, { nowMs: systemClock.now(), ...request });
-  return recoverWith(restoreState, archive, directory, recoveryId, isBootstrap);
+  return recoverWith(restoreState, archive, directory, recoveryId, recoveryId === undefined ? undefined : kind);
 }
 
-/** Like `recover`, with the state that `restoreState` resolves to. */
+/** Like `recover`, with the state that `restoreState` resolves to. `InPlace` then deletes the member's earlier data. */
 export async function recoverWith(
   restoreState: () => Promise<Restored>,
   archive: Archive,
   directory: string,
   recoveryId?: string,
-  isBootstrap = false,
+  kind?: 'Bootstrap' | 'InPlace',
 ): Promise<RecoveryResult> {
   const temporary = `${directory}.part`;
   const marker = bootstrapMarkerFile(directory);
@@ -67,11 +67,15 @@ export async function recoverWith(
   const result = resultOf(archive, restored);
   const { sequence } = restored.exchange;
   const content = encodeExchange(restored.exchange);
-  try {
+  const stage = async (): Promise<void> => {
     await mkdir(temporary, { recursive: true });
     await new SnapshotStore(disk, temporary).save({ sequence, content });
     // Create an empty journal segment that starts after the restored snapshot.
     await writeDurably(join(temporary, segmentName(sequence + 1)), '');
+  };
+  try {
+    if (kind === 'InPlace') await replaceMemberData(directory, stage);
+    else await stage();
     if (restored.report !== undefined)
       await writeDurably(reportPath(directory), restored.report.map((line) => `${line}\n`).join(''));
     // Write the recovery record before renaming the data directory, so that restored data never exists without it.
@@ -79,7 +83,7 @@ export async function recoverWith(
       const record: RecoveryRecord = { formatVersion: RECOVERY_FORMAT, recoveryId, result };
       await writeDurably(recordPath(directory), JSON.stringify(record));
     }
-    if (isBootstrap) {
+    if (kind === 'Bootstrap') {
       await mkdir(dirname(marker), { recursive: true, mode: 0o700 });
       await writeDurably(marker, 'true');
     }
@@ -90,6 +94,18 @@ export async function recoverWith(
   }
   await disk.syncDirectory(dirname(directory));
   return result;
+}
+
+/** Deletes a member's data after `stage` has stored the new state, or before, if the volume has no room for both. */
+async function replaceMemberData(directory: string, stage: () => Promise<void>): Promise<void> {
+  const isStaged = await stage().then(
+    () => true,
+    (error) => (isDiskFull(error) ? false : Promise.reject(error)),
+  );
+  for (const path of [...dataPaths(directory), dirname(bootstrapMarkerFile(directory))])
+    await rm(path, { recursive: true, force: true });
+  await disk.syncDirectory(dirname(directory));
+  if (!isStaged) await stage();
 }
 
 /** Returns the report of the restore that created `directory`. It is empty after a restore to the newest state. */
@@ -111,9 +127,14 @@ export const dataPaths = (directory: string): string[] => [directory, join(dirna
 
 /**
  * Returns the result of the restore that produced the data on this volume, or undefined if the volume has no data.
- * Rejects with SLUICE_BACKUP_VOLUME_IN_USE if the data has any other origin, or with SLUICE_LATER_VERSION.
+ * Rejects with SLUICE_BACKUP_VOLUME_IN_USE if the data has any other origin and the restore is not in place, or with
+ * SLUICE_LATER_VERSION.
  */
-export async function earlierRecovery(directory: string, recoveryId: string): Promise<RecoveryResult | undefined> {
+export async function earlierRecovery(
+  directory: string,
+  recoveryId: string,
+  isInPlace = false,
+): Promise<RecoveryResult | undefined> {
   const entriesOf = (path: string): Promise<string[]> =>
     readdir(path).catch((error) => (error.code === 'ENOENT' ? [] : Promise.reject(unusable(path, error))));
   if ((await Promise.all(dataPaths(directory).map(entriesOf))).flat().length === 0) return undefined;
@@ -123,6 +144,7 @@ export async function earlierRecovery(directory: string, recoveryId: string): Pr
   if (record !== null && record.formatVersion > RECOVERY_FORMAT)
     throw laterVersion(`a recovery record in format ${record.formatVersion}`);
   if (record?.recoveryId === recoveryId) return record.result;
+  if (isInPlace) return undefined;
   throw volumeInUse(directory);
 }
 

@@ -114,7 +114,7 @@ test('two histories under one name are refused and listed, unless the request na
   for (const name of rig.target.names('/snapshot-'))
     rig.target.objects.set(name.replace('uid-1', 'uid-2'), Buffer.alloc(1));
   await expect(selectHistory(rig.target, spot)).rejects.toMatchObject(
-    failure('AMBIGUOUS', /spec\.bootstrap\.recovery\.uid .*uid-1 \(commands 2 to 5, .*uid-2 \(commands 2 to 2, /),
+    failure('AMBIGUOUS', /Set --uid .*uid-1 \(commands 2 to 5, .*uid-2 \(commands 2 to 2, /),
   );
   expect(await selectHistory(rig.target, { ...spot, uid: 'uid-2' })).toBe('uid-2');
 });

@@ -100,7 +100,7 @@ export async function unseal(id: ObjectId, bytes: Uint8Array, keys: readonly Enc
     throw new CodedError(errors.laterVersion, message);
   }
   const flags = sealed.readUInt8(FLAGS_AT);
-  const keyId = flags & ENCRYPTED ? sealed.toString('hex', KEY_ID_AT, CRC_AT) : undefined;
+  const keyId = keyIdIn(sealed);
   const key = keys.find((candidate) => candidate.id === keyId);
   if (keyId !== undefined && key === undefined) throw keyMissing(id.name, `key ${keyId}`, keys);
   const context = contextOf(id, sealed.subarray(0, HEADER_BYTES));
@@ -108,6 +108,14 @@ export async function unseal(id: ObjectId, bytes: Uint8Array, keys: readonly Enc
   const packed = key === undefined ? checked(context, body) : decrypted(context, body, key);
   if (packed === undefined) throw damaged(id.name);
   return { format, key, content: flags & UNCOMPRESSED ? packed : await decompressed(id.name, packed) };
+}
+
+/** Returns the ID of the key that an object needs, if its header is intact and names one. */
+export function keyIdIn(bytes: Uint8Array): string | undefined {
+  const header = Buffer.from(bytes.subarray(0, HEADER_BYTES));
+  if (header.length < HEADER_BYTES || header.readUInt32LE(CRC_AT) !== crc32(header.subarray(0, CRC_AT)))
+    return undefined;
+  return header.readUInt8(FLAGS_AT) & ENCRYPTED ? header.toString('hex', KEY_ID_AT, CRC_AT) : undefined;
 }
 
 /** Format 1 has no key ID, so every key is tried, and a wrong key is indistinguishable from corruption. */

@@ -165,6 +165,7 @@ const degradations: Cluster['scenarios'] = {
   'snapshot-overdue': fires(['SluiceBackupStale'], [book(), status(backupDue, fault(DAY, -3000))]),
   'backup-differs': fires(['SluiceBackupUnverified'], book({ conditions: { BackupVerified: fault(1, 0) } })),
   'backup-never-verified': fires(['SluiceBackupUnverified'], book({ conditions: { BackupVerified: -1 } })),
+  'backups-lost': fires(['SluiceBackupsLost'], book({ conditions: { BackupsIntact: fault(1, 0) } })),
   'backup-gap': fires(['SluiceBackupGaps'], [exported('Backup', backupMetrics.gaps, fault(0, 1))]),
   'broker-down': fires(['SluicePublishingFailing'], book({ conditions: { Published: fault(1, 0) } })),
   'broker-slow': fires(['SluicePublishingLag'], [book(), exported('OrderBook', publisherMetrics.lag, failures(100))]),

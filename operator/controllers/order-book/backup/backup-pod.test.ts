@@ -1,4 +1,4 @@
-import { backupKeys, bookRequestKeys, quorumKeys, reportKeys } from '@sluice/contract';
+import { backupKeys, backupReport, bookRequestKeys, quorumKeys, reportKeys } from '@sluice/contract';
 import {
   controllerReference,
   type Lease,
@@ -221,6 +221,19 @@ describe('backup problems', () => {
       },
     ]);
     expect(reporting(refused, { ...book, ...(status && { status }) }).events).toEqual([]);
+  });
+
+  it.for([
+    ['BackupsLost', { lostAtMs: 1_000, damagedObjects: ['log-1-2'] }, 'Damaged objects: log-1-2'],
+    ['KeyMissing', { missingKeys: ['ab12'] }, 'spec.backup.previousKeys'],
+  ] as const)('%s is a condition and a Warning event', ([reason, report, text]) => {
+    const { condition, events } = reporting(backupReport.write({ state: 'ok', ...report }));
+    expect(condition('BackupsIntact')).toMatchObject({
+      status: 'False',
+      reason,
+      message: expect.stringContaining(text),
+    });
+    expect(events).toContainEqual(expect.objectContaining({ type: 'Warning', reason }));
   });
 
   it('a failed verification is reported even while commands are archived', () => {

@@ -1,5 +1,5 @@
 import type { Backup } from '@sluice/api';
-import { backupKeys } from '@sluice/contract';
+import { backupDirectives, backupKeys } from '@sluice/contract';
 import type { Lease } from '@sluice/runtime';
 import { expect, test } from 'vitest';
 import { noBackup } from '../testing/no-backup.ts';
@@ -60,4 +60,13 @@ test('only pending requests reach the backup pod, at most 16', () => {
   );
   expect(requestsOf([request('b', { phase: 'Expired' })])).toBeUndefined();
   expect(requestsOf(Array.from({ length: 50 }, (_, at) => request(`r${at}`)))?.split(',')).toHaveLength(16);
+});
+
+test('the backup pod is told to keep the snapshots of the on-demand Backups in its history', () => {
+  const completed = (name: string, uid: string) =>
+    request(name, { phase: 'Completed', uid, snapshot: `snapshot-${name}` });
+  const resources = [completed('own', 'uid-spot'), completed('earlier', 'uid-other')];
+  const { apply } = planned(observedWith(book, { backup: { ...noBackup.backup, statefulSet, resources } }));
+  const lease = apply.find(({ object }) => object.kind === 'Lease' && object.metadata.name === 'spot-backup');
+  expect(backupDirectives.read(lease?.object).keptSnapshots).toEqual(['snapshot-own']);
 });

@@ -1,4 +1,4 @@
-import { Backup, type OrderBook } from '@sluice/api';
+import { Backup, isSameLocation, type OrderBook } from '@sluice/api';
 import { MAX_BACKUP_REQUESTS, REPORTED_SNAPSHOTS, type SnapshotRecord } from '@sluice/contract';
 import { isOwn, type PlannedApply, type PlannedDelete } from '@sluice/runtime';
 import { isPendingRequest, readBackup, SNAPSHOT_ANNOTATION } from '../../children/backup-report.ts';
@@ -6,6 +6,9 @@ import { bookChild, bookLabels } from '../names.ts';
 import type { Observed } from '../observed.ts';
 
 // The Backup resources of a book: users' requests, and the operator's records of scheduled snapshots.
+
+/** The annotations of a Lease hold 256 KiB. */
+const MAX_KEPT_SNAPSHOTS = 2_000;
 
 /**
  * Creates and deletes the Backup resources that record scheduled snapshots. This is an effect, separate from the plan's
@@ -22,6 +25,21 @@ export function pendingRequests(backups: readonly Backup[]): string[] {
   return oldestFirst(backups.filter(isPendingRequest))
     .slice(0, MAX_BACKUP_REQUESTS)
     .map(({ metadata }) => metadata.uid ?? '');
+}
+
+/** Returns the snapshots in the history `uid` that on-demand Backups stand for, or that the backup pod has just taken for one. */
+export function keptSnapshots({ book, backup: { lease, resources } }: Observed, uid: string): string[] {
+  const requested = resources.filter(({ metadata }) => metadata.annotations?.[SNAPSHOT_ANNOTATION] === undefined);
+  const taken = readBackup(lease)?.snapshots ?? [];
+  const names = requested.flatMap((backup) => {
+    const { metadata, status } = backup;
+    if (isPendingRequest(backup))
+      return taken.find(({ requests }) => requests.includes(metadata.uid ?? ''))?.name ?? [];
+    const isHere =
+      status?.uid === uid && (status.target === undefined || isSameLocation(status.target, book.spec.backup?.target));
+    return status?.phase === 'Completed' && isHere ? (status.snapshot ?? []) : [];
+  });
+  return [...new Set(names)].toSorted().slice(-MAX_KEPT_SNAPSHOTS);
 }
 
 /**

@@ -2,6 +2,7 @@ import type { OrderBook, OrderBookStatus } from '@sluice/api';
 import { backupErrors, backupName, backupReport } from '@sluice/contract';
 import { type ConditionInput, type Lease, rfc3339 } from '@sluice/runtime';
 import { type BackupReport, describeProblem, readBackup } from '../../children/backup-report.ts';
+import { truncateMessage } from '../../sanitize-text.ts';
 import { readReport } from '../members/members.ts';
 import type { Observed } from '../observed.ts';
 import { describeTarget } from './backup-target.ts';
@@ -17,6 +18,7 @@ export interface BackupSummary {
 }
 
 const DAY_MS = 86_400_000;
+const MAX_NAMED = 3;
 
 const reasons: Readonly<Record<string, string>> = {
   [backupErrors.unavailable]: 'TargetUnavailable',
@@ -37,7 +39,11 @@ export function backupSummary(observed: Observed, isHibernated: boolean): Backup
   const report = readBackup(backup.lease);
   const { backedUpAt, restoredAt, restoreMs, range, uid = '' } = report ?? {};
   return {
-    conditions: [backedUp(observed, isHibernated, report), ...(book.spec.backup.verify ? [verified(report)] : [])],
+    conditions: [
+      backedUp(observed, isHibernated, report),
+      intact(backup.lease, report),
+      ...(book.spec.backup.verify ? [verified(report)] : []),
+    ],
     fields: {
       ...(range !== undefined && {
         backup: {
@@ -86,15 +92,29 @@ function backedUp(observed: Observed, isHibernated: boolean, report: BackupRepor
     };
   }
   const target = targetChangeRejection(observed) === undefined ? targetOf(book) : 'the previous target';
-  const message = `Commands are being archived to ${target}.${lossOfHistory(backup.lease, report)}`;
+  const message = `Commands are being archived to ${target}.`;
   return { type, status: 'True', reason: 'FollowsTheLog', message };
 }
 
-/** The sentence stays until the backups have covered a day again. */
-function lossOfHistory(lease: Lease | undefined, { range }: BackupReport): string {
-  const { lostAtMs } = backupReport.read(lease);
-  if (lostAtMs === undefined || Date.parse(range?.toTime ?? '') - lostAtMs > DAY_MS) return '';
-  return ` At ${rfc3339(lostAtMs)}, the target had lost the ownership record or backups. Check its expiration rules, and what status.backup can still restore.`;
+/** A loss is reported until the backups have covered a day again. */
+function intact(lease: Lease | undefined, report: BackupReport | undefined): ConditionInput {
+  const type = 'BackupsIntact';
+  const { lostAtMs, missingKeys = [], damagedObjects = [] } = backupReport.read(lease);
+  if (missingKeys.length > 0) {
+    const message = `Earlier backups are encrypted with key ${missingKeys.slice(0, MAX_NAMED).join(', ')}, which no Secret of this order book has. To restore them, put that key in a Secret and list it in spec.backup.previousKeys.`;
+    return { type, status: 'False', reason: 'KeyMissing', message: truncateMessage(message) };
+  }
+  if (lostAtMs === undefined || Date.parse(report?.range?.toTime ?? '') - lostAtMs > DAY_MS)
+    return {
+      type,
+      status: 'True',
+      reason: 'NoLossFound',
+      message: 'No retained backup was found missing or damaged in the last day.',
+    };
+  const damage =
+    damagedObjects.length === 0 ? '' : ` Damaged objects: ${damagedObjects.slice(0, MAX_NAMED).join(', ')}.`;
+  const message = `At ${rfc3339(lostAtMs)}, the target had lost the ownership record or backups. Check its expiration rules, and what status.backup can still restore.${damage}`;
+  return { type, status: 'False', reason: 'BackupsLost', message: truncateMessage(message) };
 }
 
 /** Returns the state of a hibernated order book whose backups lack its last commands, or undefined if they have all. */

@@ -44,7 +44,10 @@ export function assessRecovery(observed: Effective, report: Report | undefined):
   const container = recoverContainerOf(book, pods);
   const ended = container?.state?.terminated;
   const result = ended?.exitCode === 0 ? restoredIn(parseJson(ended.message)) : undefined;
-  const stamped = claims.map((claim) => stampOf(book, claim)).find((stamp) => stamp !== undefined);
+  // A restore in place keeps the first claim, with the stamp of an earlier restore.
+  const stamped = (book.state.step === 'Recovering' ? [] : claims)
+    .map((claim) => stampOf(book, claim))
+    .find((stamp) => stamp !== undefined);
   const restored = recorded ?? result ?? stamped;
   const completed: RecoveryStatus = { ...restored, phase: 'Completed' };
   const hasServed = report !== undefined || book.status?.sequence !== undefined;
@@ -141,8 +144,11 @@ export function withMissingBackupsRemedy(message: string, isTargetFixed = false)
   if (!message.includes(`${backupErrors.none}: There is no snapshot`)) return message;
   const remedy =
     'If the backups are lost, only an empty order book can start: delete this one and its PersistentVolumeClaims, and create it without spec.bootstrap.';
-  const correction = isTargetFixed ? '' : 'If the backup target was changed, set it back. ';
-  return truncateMessage(`${message} ${correction}${remedy}`);
+  const inPlace =
+    'If the first PersistentVolumeClaim predates the restore, it still has the data: set spec.deletionPolicy to Retain, delete this order book and apply it again. Otherwise only an empty order book can start: delete this one and its PersistentVolumeClaims, and create it without spec.bootstrap.';
+  return truncateMessage(
+    isTargetFixed ? `${message} ${inPlace}` : `${message} If the backup target was changed, set it back. ${remedy}`,
+  );
 }
 
 function noTarget({ book, source }: Effective): Rejection | undefined {

@@ -3,7 +3,7 @@ import { controllerOf, type PlannedApply, type PlannedDelete, StatefulSet } from
 import { obsoletePolicy } from '../../children/network-policy.ts';
 import { createBackupClaim } from '../backup/backup-claim.ts';
 import { stuckBackupPod } from '../backup/backup-pod.ts';
-import { pendingRequests, syncBackupRecords } from '../backup/backup-records.ts';
+import { keptSnapshots, pendingRequests, syncBackupRecords } from '../backup/backup-records.ts';
 import { recoveryTarget } from '../backup/recovery.ts';
 import { formerTargetOf } from '../backup/target-change.ts';
 import type { BookPlan } from '../effects.ts';
@@ -13,11 +13,12 @@ import { nextReplacement, rollingStep } from '../members/rolling-update.ts';
 import { mayShareNodes, relaxInMs } from '../members/spread.ts';
 import type { Model } from '../model.ts';
 import { type ChildrenInput, childrenOf, matchesSpec } from '../objects.ts';
+import { historyUid } from '../names.ts';
 import type { Effective } from '../observed.ts';
 import { obsoleteData, requestSnapshot, transitionAnnotations } from '../transition/apply.ts';
-import { changedClaims, templateStorage } from '../volumes/claims.ts';
+import { changedClaims } from '../volumes/claims.ts';
 import { volumeRepairs } from '../volumes/repairs.ts';
-import { claimTemplateChange, recreatedStorage } from '../volumes/replacement.ts';
+import { claimTemplateChange, currentStorage, recreatedStorage } from '../volumes/replacement.ts';
 import { lostLeases } from './lost-leases.ts';
 
 /** The changes to the children that a phase calls for. */
@@ -104,13 +105,14 @@ function childrenInput(observed: Effective, model: Model, pods: Pods): ChildrenI
   const annotations = transitionAnnotations(book);
   const size = recovery.isRunning ? singleMember : sizeOf(observed);
   const place = recovery.isRunning ? recoveryTarget(book, source) : undefined;
+  const kept = keptSnapshots(observed, historyUid(book, data.timeline));
   const isBackupRemoved = book.spec.backup === undefined && backup.statefulSet !== undefined;
   return {
     image,
     platform,
     live: statefulSet,
     leader: report === undefined || report.holder === '' ? memberName(book.metadata.name, 0) : report.holder,
-    templateStorage: templateStorage(book, statefulSet),
+    templateStorage: currentStorage(observed),
     size: pods === 'stopped' ? { ...size, pods: 0 } : size,
     keptTemplate,
     backup: {
@@ -118,7 +120,10 @@ function childrenInput(observed: Effective, model: Model, pods: Pods): ChildrenI
       isPaused: pods === 'stopped' || recovery.isRunning,
       timeline: data.timeline,
       requests: pendingRequests(backup.resources),
-      annotations: { ...annotations.backup, ...backupDirectives.write({ formerTarget: formerTargetOf(observed) }) },
+      annotations: {
+        ...annotations.backup,
+        ...backupDirectives.write({ formerTarget: formerTargetOf(observed), keptSnapshots: kept }),
+      },
     },
     recovery: place && { place, claimHolder },
     awaitedHistory: model.claimRecords.awaitedHistory,

@@ -181,7 +181,7 @@ test('an undo stops the promoted book if that returns', options, async () => {
 test('a book without a standby keeps serving when its record is lost or damaged, and reports it', options, async () => {
   const { world, east, until, serves } = await startSites();
   for (const name of world.target.names('ownership-')) world.target.objects.delete(name);
-  await until(() => east.condition('BackedUp')?.message.includes('had lost the ownership record') === true);
+  await until(() => east.condition('BackupsIntact')?.message.includes('had lost the ownership record') === true);
   await world.target.write('east/spot/ownership-0000000099', Buffer.from('<html>'));
   east.startOutage('power', 10_000);
   await until(() => world.target.names('ownership-0000000100').length > 0);
@@ -236,6 +236,6 @@ test('a rebuild can continue either of two unrelated histories of its name', opt
 test('the loss of the only snapshot is repaired and reported', options, async () => {
   const { world, east, until } = await startSites();
   for (const name of world.target.names('/snapshot-')) world.target.objects.delete(name);
-  await until(() => east.condition('BackedUp')?.message.includes('the target had lost') === true, 400);
+  await until(() => east.condition('BackupsIntact')?.message.includes('the target had lost') === true, 400);
   await until(() => world.target.names('/snapshot-').length > 0);
 });

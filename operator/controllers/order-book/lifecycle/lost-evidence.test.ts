@@ -422,7 +422,7 @@ test('a restore in place whose backups expire does not advise a change of the ta
   await until(() => east.book?.status?.phase === 'DeletingVolumes');
   await act(east, 'expire old objects');
   await reaches(east, 'MemberFails');
-  expect(east.condition('Ready')?.message).toContain('nothing can be restored. If the backups are lost');
+  expect(east.condition('Ready')?.message).toContain('nothing can be restored. If the first PersistentVolumeClaim');
 });
 
 test(

@@ -375,7 +375,9 @@ describe('remedies', options, () => {
   });
 
   test('an unfinished restore is remembered when the operator replaces its unbound claim', async () => {
-    const { user, east, act, until, reaches } = await startSites({ storageClass: 'offline', operatorDelayMs: 2_000 });
+    const { user, east, act, until, reaches } = await startSites({ operatorDelayMs: 2_000 });
+    // A volume of another class is not kept during the restore.
+    await user.edit(east, (spec) => ({ ...spec, storage: { ...spec.storage, storageClassName: 'offline' } }));
     await act(east, 'restore in place');
     await until(() => east.book?.status?.phase === 'DeletingVolumes');
     await act(east, 'mistype the size');

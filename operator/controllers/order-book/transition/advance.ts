@@ -5,6 +5,7 @@ import { rfc3339 } from '@sluice/runtime';
 import { conflictOf, currentChoice } from '../backup/ownership.ts';
 import { readReport } from '../members/members.ts';
 import type { Effective } from '../observed.ts';
+import { obsoleteClaims } from './apply.ts';
 import { advanceDemotion } from './demotion.ts';
 import { type Request, readRequest } from './request.ts';
 import { advanceClosing, advanceRestore } from './restore.ts';
@@ -100,10 +101,11 @@ function failedDemotionCheck({ book, backup }: Effective, facts: Circumstances):
 }
 
 function advanceDeletion(observed: Effective, current: Committed): Step {
-  const { book, pods, claims, lease, members, backup, isClassMissing } = observed;
+  const { book, pods, lease, members, backup, isClassMissing } = observed;
   if (isClassMissing === true)
     return at(current, `StorageClass ${book.spec.storage.storageClassName} does not exist. No volume is deleted.`);
-  const isEmpty = pods.length + claims.length + members.length === 0 && (lease ?? backup.lease) === undefined;
+  const isEmpty =
+    pods.length + obsoleteClaims(observed).length + members.length === 0 && (lease ?? backup.lease) === undefined;
   return isEmpty ? recovering(current) : at(current, 'Stopping the members and deleting their volumes.');
 }
 

@@ -1,11 +1,13 @@
-import { Backup } from '@sluice/api';
+import { Backup, objectStoreUrl } from '@sluice/api';
 import { backupDirectives, bookRequests, leaderDirectives, preRestoreBackupName } from '@sluice/contract';
 import { type ConditionInput, Lease, PersistentVolumeClaim, type PlannedDelete } from '@sluice/runtime';
 import { truncateMessage } from '../../sanitize-text.ts';
 import type { SyncBackupRecords } from '../backup/backup-records.ts';
 import { ignoredHistoryOf } from '../backup/ownership.ts';
-import { bookChild, bookLabels } from '../names.ts';
-import type { EffectiveBook, Observed } from '../observed.ts';
+import { bookChild, bookLabels, claimName } from '../names.ts';
+import type { Effective, EffectiveBook, Observed } from '../observed.ts';
+import { runsPreviousRelease } from '../previous-release.ts';
+import { claimsToReplace } from '../volumes/replacement.ts';
 import { restoreCheckOf } from './reports.ts';
 import { isCommitted, storedPhase } from './state.ts';
 import type { Step } from './step.ts';
@@ -39,22 +41,32 @@ export function requestSnapshot({ book, backup }: Observed, { next, needsSnapsho
   return [{ kind: 'SyncBackupRecords', apply: [{ resource: Backup, object, once: true }], delete: [] }];
 }
 
+/**
+ * Returns the claims that a transition deletes. An object store can expire the backups at any time, so a restore from one
+ * keeps the first claim, whose data the init container replaces once it has the new data. A backup volume expires
+ * nothing, and may be attached to another node than that claim.
+ */
+export function obsoleteClaims(observed: Effective): readonly PersistentVolumeClaim[] {
+  const { book, claims } = observed;
+  const isRestore = book.state.step !== 'Steady' && book.state.type === 'Restore';
+  if (!isRestore || objectStoreUrl(book.spec.backup?.target) === undefined || runsPreviousRelease(book)) return claims;
+  // The restore is how a single member moves to a volume that the spec asks for.
+  const outdated = book.spec.replicas === 1 ? claimsToReplace(observed) : [];
+  const isKept = (claim: PersistentVolumeClaim): boolean =>
+    claim.metadata.name === claimName(book.metadata.name, 0) &&
+    claim.metadata.deletionTimestamp === undefined &&
+    !outdated.includes(claim);
+  return claims.filter((claim) => !isKept(claim));
+}
+
 /** Returns the claims, and the Leases that describe their data, once no pod can write to either. */
-export function obsoleteData({
-  book,
-  statefulSet,
-  pods,
-  claims,
-  lease,
-  members,
-  backup,
-  isClassMissing,
-}: Observed): PlannedDelete[] {
+export function obsoleteData(observed: Effective): PlannedDelete[] {
+  const { book, statefulSet, pods, lease, members, backup, isClassMissing } = observed;
   const isStopped = [statefulSet, backup.statefulSet].every((set) => !set?.spec?.replicas && !set?.status?.replicas);
   if (statefulSet === undefined || !isStopped || pods.length > 0 || isClassMissing === true) return [];
   const belongs = { through: statefulSet, labels: bookLabels(book.metadata.name) };
   return [
-    ...claims.map((object) => ({ resource: PersistentVolumeClaim, object, belongs })),
+    ...obsoleteClaims(observed).map((object) => ({ resource: PersistentVolumeClaim, object, belongs })),
     ...[lease, backup.lease, ...members].flatMap((object) => (object === undefined ? [] : { resource: Lease, object })),
   ].filter(({ object }) => object.metadata.deletionTimestamp === undefined);
 }

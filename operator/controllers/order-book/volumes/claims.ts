@@ -98,11 +98,16 @@ export function claimTemplateOf(statefulSet: StatefulSet | undefined): ClaimLike
 /** Annotation on a StatefulSet that was recreated for another claim template: the size and class that were requested. */
 export const TEMPLATE_ANNOTATION = 'sluice.dev/claim-template';
 
+/** Annotation on a StatefulSet whose claim template is larger than the spec: the result of `leastSize`. */
+export const LEAST_SIZE_ANNOTATION = 'sluice.dev/least-volume-size';
+
 export interface TemplateStorage {
   readonly size: string;
   readonly storageClassName?: string | undefined;
   /** The value of `TEMPLATE_ANNOTATION`. */
   readonly requested?: string | undefined;
+  /** The value of `LEAST_SIZE_ANNOTATION`. */
+  readonly least?: string | undefined;
 }
 
 export function describeStorage({ size, storageClassName = '' }: TemplateStorage): string {
@@ -114,7 +119,8 @@ export function templateStorage({ spec }: OrderBook, live: StatefulSet | undefin
   const { resources, storageClassName } = claimTemplateOf(live)?.spec ?? {};
   const size = resources?.requests?.storage;
   if (size === undefined) return spec.storage;
-  return { size, storageClassName, requested: live?.metadata.annotations?.[TEMPLATE_ANNOTATION] };
+  const { [TEMPLATE_ANNOTATION]: requested, [LEAST_SIZE_ANNOTATION]: least } = live?.metadata.annotations ?? {};
+  return { size, storageClassName, requested, least };
 }
 
 /**

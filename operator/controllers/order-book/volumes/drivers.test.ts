@@ -38,7 +38,7 @@ async function bookOn(parameters: DriverParameters, storage: object = {}) {
   };
   const simulator = new ClusterSimulator(stage, bookPrograms({ 'book:1': '1.0.0' }));
   const client = stage.client('user');
-  const controller = orderBookController({ catalog: { orderBook: images } });
+  const controller = orderBookController({ clock, catalog: { orderBook: images } });
   const stop = startInMemory(createModelCluster(model, { userAgent: 'operator' }), [controller], { clock, random });
   onTestFinished(async () => {
     await stop();

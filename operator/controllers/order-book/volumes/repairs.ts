@@ -9,6 +9,7 @@ import type { Effective } from '../observed.ts';
 import { quantityBytes } from '../quantity.ts';
 import { isNeverBound, requestedBytes, resizePendingSinceMs } from './claim-state.ts';
 import { claimOfPod, claimsInUse, TEMPLATE_ANNOTATION } from './claims.ts';
+import { leastSize } from './least-size.ts';
 import { claimsToReplace, hasCurrentClaimTemplate, isDispensable } from './replacement.ts';
 import { classOfNewClaims } from './storage-class.ts';
 
@@ -61,7 +62,7 @@ function outdatedUnboundClaims(observed: Effective, statefulSet: StatefulSet): P
     const isEarlier = createdMs(claim) <= createdMs(statefulSet);
     // The name of the default class is unknown, so a claim from a replaced template may have another one.
     const hasOtherClass = wantedClass === undefined ? wasRecreated : claim.spec?.storageClassName !== wantedClass;
-    const hasOtherSize = requestedBytes(claim) !== quantityBytes(book.spec.storage.size);
+    const hasOtherSize = requestedBytes(claim) !== quantityBytes(leastSize(observed) ?? book.spec.storage.size);
     const isRemovable = isNeverBound(claim) && claim.metadata.deletionTimestamp === undefined;
     return isRemovable && isEarlier && (hasOtherClass || hasOtherSize);
   });

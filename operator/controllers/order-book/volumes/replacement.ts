@@ -5,7 +5,8 @@ import { claimName } from '../names.ts';
 import type { Effective } from '../observed.ts';
 import { quantityBytes } from '../quantity.ts';
 import { isNeverBound, provides, requestedBytes } from './claim-state.ts';
-import { claimsInUse, claimTemplateOf, describeStorage, type TemplateStorage } from './claims.ts';
+import { claimsInUse, claimTemplateOf, describeStorage, type TemplateStorage, templateStorage } from './claims.ts';
+import { leastSize } from './least-size.ts';
 import { classOfNewClaims, wasRecreatedFor } from './storage-class.ts';
 
 // A volume that has another class or cannot expand is replaced: its member gets an empty one and copies the others' state.
@@ -32,10 +33,17 @@ export function claimsToReplace({ book, claims, expandableClasses }: Effective):
 /** Whether the StatefulSet would create claims with the size and class of the spec. */
 export function hasCurrentClaimTemplate(observed: Effective): boolean {
   const { book, statefulSet } = observed;
+  if (isOutgrown(observed)) return false;
   if (wasRecreatedFor(book.spec.storage, statefulSet)) return true;
   const template = claimTemplateOf(statefulSet);
-  const hasSize = requestedBytes(template) === quantityBytes(book.spec.storage.size);
+  const hasSize = requestedBytes(template) === quantityBytes(leastSize(observed) ?? book.spec.storage.size);
   return hasSize && template?.spec?.storageClassName === classOfNewClaims(observed);
+}
+
+/** Whether the volumes have become larger than the spec and than the claim template. */
+function isOutgrown(observed: Effective): boolean {
+  const least = leastSize(observed);
+  return least !== undefined && least !== templateStorage(observed.book, observed.statefulSet).least;
 }
 
 /** Returns the effect that lets the plan replace the immutable claim template, if more claims may be created from it. */
@@ -43,7 +51,9 @@ export function claimTemplateChange(observed: Effective): OrphanStatefulSet | un
   const { statefulSet, isClassMissing = false } = observed;
   if (statefulSet === undefined) return undefined;
   const isOutdated = isClassMissing ? revertsToDefaultClass(observed) : !hasCurrentClaimTemplate(observed);
-  return isOutdated && needsClaimTemplate(observed) ? { kind: 'OrphanStatefulSet', statefulSet } : undefined;
+  return isOutdated && (isOutgrown(observed) || needsClaimTemplate(observed))
+    ? { kind: 'OrphanStatefulSet', statefulSet }
+    : undefined;
 }
 
 /** A single member keeps its claim, unless that never had a volume or is about to be deleted. */
@@ -66,7 +76,16 @@ function revertsToDefaultClass({ book, statefulSet, claims, isClassMissing = fal
 export function recreatedStorage(observed: Effective): TemplateStorage {
   const { storage } = observed.book.spec;
   const storageClassName = revertsToDefaultClass(observed) ? undefined : classOfNewClaims(observed);
-  return { size: storage.size, storageClassName, requested: describeStorage(storage) };
+  const least = leastSize(observed);
+  return { size: least ?? storage.size, storageClassName, requested: describeStorage(storage), least };
+}
+
+/** Returns the size and class for the claim template of the current StatefulSet, or of a first one over retained claims. */
+export function currentStorage(observed: Effective): TemplateStorage {
+  const { book, statefulSet } = observed;
+  return statefulSet === undefined && isOutgrown(observed)
+    ? recreatedStorage(observed)
+    : templateStorage(book, statefulSet);
 }
 
 /**

@@ -60,6 +60,27 @@ test.for([
   expect(existsSync(path('volume', 'keys', 'bootstrapped'))).toBe(isMarked);
 });
 
+test('a restore in place deletes the earlier data of the volume only once it has the new data', async () => {
+  const earlier = ['data/timeline', 'log/member.json', 'keys/tls.key'].map((name) => path('volume', name));
+  for (const file of earlier) {
+    mkdirSync(dirname(file));
+    writeFileSync(file, 'earlier');
+  }
+  const inPlace = { ...flags, uid: 'uid-1', replaces: 'uid-1', toSequence: 4 };
+  rmSync(path('backups', 'ns'), { recursive: true });
+  await expect(runRecover(inPlace)).rejects.toMatchObject({ code: 'SLUICE_BACKUP_NONE' });
+  expect(earlier.filter(existsSync)).toEqual(earlier);
+
+  copyBackups();
+  await runRecover(inPlace);
+  expect(result()).toMatchObject({ sequence: 4 });
+  expect(earlier.filter(existsSync)).toEqual([]);
+
+  writeFileSync(path('volume', 'data', 'timeline'), 'later');
+  await runRecover(inPlace);
+  expect(readFileSync(path('volume', 'data', 'timeline'), 'utf8')).toBe('later');
+});
+
 test('a restore outside a pod does not touch the keys beside its directory', async () => {
   const { recoveryId: _, ...standalone } = flags;
   writeFileSync(path('volume', 'keys'), 'mine');

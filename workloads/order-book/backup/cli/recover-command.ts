@@ -33,11 +33,15 @@ export async function runRecover(flags: RecoverFlags): Promise<string> {
   const isSkipped = recoveryId === undefined && dataPaths(data).some((path) => existsSync(path));
   if (!isFirst || isSkipped)
     return 'Skipping the restore: this pod is not the first member, or its volume already has data.';
-  let result = recoveryId === undefined ? undefined : await earlierRecovery(data, recoveryId);
+  let result = recoveryId === undefined ? undefined : await earlierRecovery(data, recoveryId, Boolean(flags.replaces));
   const target = targetOf(flags);
   if (result === undefined) {
     const limit = { toSequence, toTimeMs: toTime === undefined ? undefined : parseTime(toTime) };
-    const archive = archiveOf(target, flags, await selectHistory(target, flags));
+    const archive = archiveOf(
+      target,
+      flags,
+      await selectHistory(target, { ...flags, uidSetting: 'spec.bootstrap.recovery.uid' }),
+    );
     if (flags.ignoredHistory) await requireNewest(archive, flags.ignoredHistory);
     const replaced = flags.replaces ? archiveOf(target, flags, flags.replaces) : undefined;
     result = await recover(archive, data, { ...limit, replaced }, recoveryId);

@@ -46,7 +46,7 @@ export interface BackupServiceOptions extends ArchiverOptions {
   readonly metrics: Metrics<typeof backupMetrics>;
 }
 
-type Task = 'fences' | 'lease' | 'restore check' | 'report' | 'ship' | 'snapshot' | 'tidy';
+type Task = 'audit' | 'fences' | 'lease' | 'restore check' | 'report' | 'ship' | 'snapshot' | 'tidy';
 
 /** The interval between log uploads, between Lease updates, and between checks for whether a snapshot is due. */
 const STEP_MS = 5_000;
@@ -194,10 +194,12 @@ export class BackupService {
     const archiver = await Archiver.open({ ...this.options, onFailure, onAwaited }, this.inherited);
     if (this.stopping.signal.aborted) return;
     this.archiver = archiver;
+    archiver.kept = this.directives.keptSnapshots;
     this.readyMs = this.options.clock.monotonic();
     this.loops.push(this.follow(archiver));
     this.repeat('snapshot', STEP_MS, () => this.snapshotIfDue(archiver));
     this.repeat('tidy', TIDY_MS, () => archiver.tidy());
+    this.repeat('audit', STEP_MS, () => archiver.auditIfChanged());
   }
 
   /** Uploads without waiting for the next step. After a failure, that step retries and reports. */
@@ -350,6 +352,7 @@ export class BackupService {
   private compare(archiver: Archiver): void {
     const { sequence, renewedMs, fingerprints } = this.members;
     const { sequence: archived } = archiver.backups;
+    archiver.kept = this.directives.keptSnapshots;
     if (this.leader.isRolledBack(archived)) {
       archiver.diverge(`the leader is at command ${sequence}, but the backups reach command ${archived}`);
     }

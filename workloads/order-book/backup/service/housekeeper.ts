@@ -3,6 +3,7 @@ import { errors, hasCode } from '../../errors.ts';
 import { type Archive, framesAfter, isUnencrypted, type StoredPayload } from '../archive.ts';
 import { type Contents, expired, reachOf, type Segment, segmentAfter, segmentName } from '../contents.ts';
 import { planMerges } from '../merge-plan.ts';
+import { Scrubber } from './scrubber.ts';
 
 export interface HousekeeperOptions {
   readonly clock: Clock;
@@ -35,18 +36,20 @@ interface Run {
   newest: StoredPayload;
 }
 
-/** Merges small segments and deletes expired objects. A segment is deleted only after its replacement has been read back. */
+/** Merges small segments, deletes expired objects and checks the others. A segment is deleted only after its replacement has been read back. */
 export class Housekeeper {
   /** Names of the objects that were found to be damaged. */
   readonly damaged = new Set<string>();
   private readonly options: HousekeeperOptions;
   /** The backup objects whose deletion failed, and the runs of log segments whose merge failed. */
   private readonly postponed = new Set<string>();
+  private readonly scrubber: Scrubber;
   private retryAtMs = 0;
   private budget = { reads: 0, deletions: 0, refusals: 0 };
 
   constructor(options: HousekeeperOptions) {
     this.options = options;
+    this.scrubber = new Scrubber({ ...options, damaged: this.damaged });
   }
 
   /**
@@ -58,14 +61,15 @@ export class Housekeeper {
     return isComplete(contents) ? contents : this.options.archive.contents(this.damaged);
   }
 
-  async run(contents: Contents): Promise<void> {
+  /** `isKept` selects the snapshots that do not expire. */
+  async run(contents: Contents, isKept: (name: string) => boolean = () => false): Promise<void> {
     const { clock, retentionMs } = this.options;
     if (clock.monotonic() >= this.retryAtMs) {
       this.postponed.clear();
       this.retryAtMs = clock.monotonic() + RETRY_MS;
     }
     this.budget = { reads: MAX_READS, deletions: MAX_DELETIONS, refusals: MAX_REFUSALS };
-    await this.remove(expired(contents, clock.now() - retentionMs));
+    await this.remove([...expired(contents, clock.now() - retentionMs)].filter((name) => !isKept(name)));
     await this.remove(contents.oldWatermarks);
     await this.removeContained(contents);
     for (const group of planMerges(contents)) {
@@ -73,6 +77,7 @@ export class Housekeeper {
       if (group.length > this.budget.reads) break;
       if (!this.postponed.has(id) && !(await this.merge(group))) this.postponed.add(id);
     }
+    await this.scrubber.run(contents);
   }
 
   /**

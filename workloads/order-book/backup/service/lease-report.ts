@@ -28,6 +28,10 @@ export interface Backups {
   readonly verification?: Problem | 'ok' | undefined;
   readonly range?: RestorableRange | undefined;
   readonly snapshots: readonly SnapshotRecord[];
+  /** See the fields of `backupReport`. */
+  readonly damagedObjects?: readonly string[] | undefined;
+  readonly missingKeys?: readonly string[] | undefined;
+  readonly missingSnapshots?: readonly string[] | undefined;
 }
 
 export function problemOf(error: Error): Problem {
@@ -53,6 +57,9 @@ export function backupAnnotations(uid: string, backups: Backups): AnnotationPatc
     verifyMessage: verification === 'ok' ? '' : verification?.message,
     range,
     snapshots,
+    damagedObjects: backups.damagedObjects,
+    missingKeys: backups.missingKeys,
+    missingSnapshots: backups.missingSnapshots,
   });
 }
 
@@ -69,5 +76,8 @@ export function parseBackups(annotations: Annotations): Backups {
     verification: code === undefined || code === 'ok' ? code : { code, message },
     range: report.range,
     snapshots: report.snapshots ?? [],
+    damagedObjects: report.damagedObjects,
+    missingKeys: report.missingKeys,
+    missingSnapshots: report.missingSnapshots,
   };
 }

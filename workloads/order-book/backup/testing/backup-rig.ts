@@ -1,4 +1,4 @@
-import { backupKeys, type RestorableRange, type SnapshotRecord } from '@sluice/contract';
+import { backupDirectives, backupKeys, type RestorableRange, type SnapshotRecord } from '@sluice/contract';
 import { createLogger, createMetrics, createRegistry } from '@sluice/runtime/telemetry';
 import { VirtualClock } from '@sluice/runtime/testing';
 import { listing, place } from '../../exchange/testing/command-flow.ts';
@@ -37,6 +37,7 @@ export class BackupRig {
 
   constructor() {
     this.book.append(listing);
+    this.keep([]);
   }
 
   archive(keys?: Keyring): Archive {
@@ -82,6 +83,11 @@ export class BackupRig {
   async snapshot(uid = `request-${this.clock.now()}`): Promise<void> {
     this.book.annotations[backupKeys.requests] = uid;
     await this.clock.advance(25_000);
+  }
+
+  /** Names the snapshots of on-demand Backups, as the operator does. */
+  keep(keptSnapshots: readonly string[]): void {
+    Object.assign(this.book.annotations, backupDirectives.write({ keptSnapshots }));
   }
 
   /** Restores the order book from the backups, and resolves to the digest of the restored state. */

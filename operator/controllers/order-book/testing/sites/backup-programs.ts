@@ -63,13 +63,22 @@ export function backupProgram(process: Process): Program {
 export async function recoverProgram(process: Process, volume: Volume, isStandby: boolean): Promise<RecoveryResult> {
   const recoveryId = process.variable(backupVariables.recoveryId) ?? '';
   if (volume.restored?.recoveryId === recoveryId) return volume.restored.result;
-  if (volume.restored !== undefined || volume.log !== undefined) throw volumeInUse('/data/book');
+  const isInPlace = process.variable(backupVariables.replaces) !== undefined;
+  if (!isInPlace && (volume.restored !== undefined || volume.log !== undefined)) throw volumeInUse('/data/book');
   const archive = process.archive();
   const restored = await (isStandby ? promote(process, archive, recoveryId) : restoreFrom(process, archive));
   const result = resultOf(archive, restored);
+  if (isInPlace) {
+    Object.assign(volume, {
+      memberId: `${process.pod}.${process.site.world.nextId()}`,
+      log: undefined,
+      logId: undefined,
+      length: 0,
+    });
+    volume.texts.clear();
+  }
   volume.restored = { recoveryId, result, snapshot: encodeExchange(restored.exchange) };
-  if (!isStandby && process.variable(backupVariables.replaces) === undefined)
-    volume.texts.set(BOOTSTRAP_MARKER, 'true');
+  if (!isStandby && !isInPlace) volume.texts.set(BOOTSTRAP_MARKER, 'true');
   process.site.world.record.restored(process.site, { history: result.uid, isPromotion: isStandby });
   return result;
 }

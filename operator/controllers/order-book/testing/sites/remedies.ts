@@ -129,6 +129,11 @@ const remedies: readonly Remedy[] = [
     suits: hasNoData,
     act: restoreLater,
   },
+  {
+    offer: /it still has the data/,
+    suits: (other, site) => hasNoData(other) && !hasNoData(site),
+    act: reapplyWithoutBootstrap,
+  },
   { offer: /only an empty order book can start/, suits: hasNoData, act: startEmpty },
   { offer: /only an empty order book can start/, suits: isServing, act: recreateAsStandby },
   { offer: /(\S+accept-data-loss)=(\S+)/, act: acceptLoss },
