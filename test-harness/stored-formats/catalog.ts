@@ -78,6 +78,8 @@ export const catalog: readonly Fixture[] = [
   // The first commit with a client for the sidecar. The sidecar itself is unchanged since f410528.
   { writer: 'raft-volume', commit: '09b7dfe', stage: 'lifetimes', versions: { raftVolume: [1] } },
   { writer: 'raft-volume', commit: '4a0d689', stage: 'lifetimes', versions: { raftVolume: [1] } },
+  // The first volume with a log ID, which needs no new format.
+  { writer: 'raft-volume', commit: 'a73fd99', stage: 'lifetimes', versions: { raftVolume: [1] } },
   { writer: 'backup', commit: 'f0ce487', stage: 'lifetimes', versions: { backup: [1] } },
   { writer: 'backup', commit: '4a0d689', stage: 'lifetimes', versions: { backup: [1] } },
   { writer: 'backup', commit: 'ded9ca9', stage: 'lifetimes', versions: { backup: [2] } },

@@ -47,7 +47,8 @@ describe.for(fixturesOf('raft-volume'))('$name', ({ name, stage }) => {
     { source: 'the entries alone', stored: withoutSnapshot(files), restoredSequence: 0 },
   ])('opens from $source and takes an order', async ({ stored, restoredSequence }) => {
     const { store, initialSequence } = await open(stored);
-    expect(store.member.id).toBe(JSON.parse(fileMatching(files, /^member\.json$/).toString()).member);
+    const identity = JSON.parse(fileMatching(files, /^member\.json$/).toString());
+    expect([store.member.id, store.log.lastStatus?.log]).toEqual([identity.member, identity.log]);
     expect(initialSequence).toBe(restoredSequence);
     expectBook(store.exchange, stage);
     await expectToContinue(store, stage);
