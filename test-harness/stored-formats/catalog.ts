@@ -87,6 +87,7 @@ export const catalog: readonly Fixture[] = [
   { writer: 'handover-record', commit: '85ef266', versions: { handoverRecord: [1] } },
   { writer: 'ownership-record', commit: '01e4501', versions: { ownershipRecord: [1] } },
   { writer: 'ownership-record', commit: '78b432f', versions: { ownershipRecord: [1] } },
+  { writer: 'ownership-record', commit: '2ccad64', versions: { ownershipRecord: [1] } },
   { writer: 'restored-in-place', commit: '46b5199', versions: { snapshot: [6] } },
   // From version 6 on, the skipped trade numbers may follow the last restore.
   { writer: 'promoted-book', commit: 'dbf5408', versions: { snapshot: [6] } },
