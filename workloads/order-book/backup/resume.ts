@@ -2,7 +2,7 @@ import { CodedError } from '@sluice/kit';
 import type { Logger } from '@sluice/runtime/telemetry';
 import { errors, hasCode } from '../errors.ts';
 import { type Archive, isUnencrypted, type Watermark } from './archive.ts';
-import { type Contents, DIVERGED_NAME, snapshotName } from './contents.ts';
+import { type Contents, snapshotName } from './contents.ts';
 import { type Restored, restore } from './restore.ts';
 import type { EncryptionKey } from './seal.ts';
 import type { ArchiveEnd } from './service/follower.ts';
@@ -97,6 +97,6 @@ function isUnencryptedOrThrow(error: unknown): boolean {
 }
 
 export function divergedError({ description }: Archive, reason: string): CodedError {
-  const message = `The members' log does not continue the backups of ${description}: ${reason}. Nothing more is archived there. Restore the order book from these backups, or back it up to another prefix or volume. If the members have their original data again, delete the object "${DIVERGED_NAME}" and the backup pod.`;
+  const message = `The members' log does not continue the backups of ${description}: ${reason}. Nothing more is archived there. Restore the order book from these backups, or back it up to another prefix or volume.`;
   return new CodedError(errors.backupDiverged, message);
 }

@@ -59,6 +59,20 @@ test.for<[string, (gate: CommandGate) => Partial<GateView>, string | undefined]>
   expect(gate.rejection()?.code).toBe(code);
 });
 
+test('a volume from before the first backup waits for a check when it returns under a new UID', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'sluice-gate-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const options = { open: textsIn(folder), clock: new VirtualClock(), log: createLogger('test', 'silent') };
+  const rejections: unknown[] = [];
+  for (const ownerUid of ['old', 'new']) {
+    const gate = new CommandGate(options);
+    gate.attach({ pending: 0 }, 1);
+    await gate.observe({ ...view, ownerUid, check: undefined, mayHaveHistory: false });
+    rejections.push(gate.rejection()?.code);
+  }
+  expect(rejections).toEqual([undefined, 'SLUICE_STOPPING']);
+});
+
 test('a response that arrives late grants nothing', async () => {
   const { start, clock } = await volumeAfter({ check: { ...check, hasStandby: true } });
   const gate = start();

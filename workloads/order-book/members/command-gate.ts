@@ -71,6 +71,8 @@ export class CommandGate {
   private readonly pause: StoredText;
   private readonly timeout: StoredText;
   private readonly bootstrapped: StoredText;
+  /** The UID under which this volume was last cleared. Unlike the lineage, it needs no backups. */
+  private readonly owner: StoredText;
   private isEmpty = false;
   private storedPause: string | undefined;
   private sequencer: { readonly pending: number } | undefined;
@@ -87,6 +89,7 @@ export class CommandGate {
     this.pause = open('paused');
     this.storedPause = this.pause.text;
     this.bootstrapped = open(BOOTSTRAP_MARKER);
+    this.owner = open('owner');
     this.timeout = open('fence-timeout');
     this.applyTimeout();
   }
@@ -170,6 +173,7 @@ export class CommandGate {
     this.applyTimeout();
     this.seekClearance();
     if (clearance.isGranted && this.sequencer !== undefined) this.hasBeenCleared = true;
+    if (clearance.isGranted && view.ownerUid !== undefined) await this.owner.set(view.ownerUid);
     if (this.hasHistory) await this.bootstrapped.set(undefined);
     if (this.mayRunWithoutBackups) await lineage.forgetStandby();
     // A volume can be replaced while the members reject commands, and the new one must not forget the histories.
@@ -212,7 +216,8 @@ export class CommandGate {
     if (this.pause.text !== undefined || view?.hasConflict === true) return;
     if (this.mayRunWithoutBackups) clearance.waive();
     if (this.sequencer === undefined) return;
-    const isRecreated = view !== undefined && lineage.hasOtherOwner(view.ownerUid);
+    const hasNewOwner = this.owner.text !== undefined && this.owner.text !== view?.ownerUid;
+    const isRecreated = view !== undefined && (hasNewOwner || lineage.hasOtherOwner(view.ownerUid));
     const needsCheck = this.hasStandby || isRecreated || this.isFirstStart;
     // No standby can be promoted from a history that has no backups yet.
     const isNewHistory = lineage.folders.length === 0 && view?.mayHaveHistory === false;
