@@ -504,3 +504,14 @@ test('a book that is applied again over a lost history can undo the promotion', 
   await followRemedy(user, east);
   await serves(east);
 });
+
+test('a demotion names a way out if the ownership record is lost meanwhile', options, async () => {
+  const { user, east, act, reaches, until, createStandby } = await startSites();
+  await createStandby();
+  await act(east, 'demote');
+  await reaches(east, 'Demoted');
+  await act(east, 'delete the ownership record');
+  await until(() => east.condition('Transitioning')?.message.includes('has lost the ownership record') === true);
+  await followRemedy(user, east);
+  await reaches(east, 'HistoryLost');
+});

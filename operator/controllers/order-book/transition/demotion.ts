@@ -14,7 +14,7 @@ export function advanceDemotion(observed: Observed, current: PreparingDemotion, 
   const last: Awaited<bigint> = lostAfter === undefined ? finalSequence(observed, current) : { done: lostAfter };
   const following = (next: Transition, message: string): Step => ({ ...at(next, message), isFollowing: true });
   if ('waiting' in last) return following(current, last.waiting);
-  const { fenceCheck: check, isFenced, range } = backupReport.read(observed.backup.lease);
+  const { fenceCheck: check, isFenced, range, conflict } = backupReport.read(observed.backup.lease);
   const { successor, writer } = check ?? {};
   const undo = howToUndo(observed);
   if (writer?.isSuperseded === true && successor === undefined)
@@ -23,6 +23,10 @@ export function advanceDemotion(observed: Observed, current: PreparingDemotion, 
   const unfollowed = { id, replaces, timeline, type: 'Demotion', step: 'Demoted' } as const;
   if (successor === undefined) {
     if (isFenced === true) return following(current, `Waiting for the standby to complete its promotion. ${undo}`);
+    if (conflict?.type === 'HistoryLost') {
+      const step = `Remove the annotation ${bookRequests.keyOf('demote')}, and the Ready condition then shows how to continue.`;
+      return following(current, `The backup target has lost the ownership record. ${step}`);
+    }
     // A replaced order book starts no history, so it would wait for its first snapshot forever.
     if (isFenced === false && range === undefined && leaderReport.read(observed.lease).fencedLocation !== undefined) {
       const cause = 'This order book was fenced, and the backup target has neither its backups nor its successor.';

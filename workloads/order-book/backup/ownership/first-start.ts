@@ -86,6 +86,12 @@ export async function admitData(own: Archive, earlier: readonly Archive[], start
   const [current, ...unrelated] = await currentHistories(own, record);
   if (current === undefined || [own, ...earlier].some(({ path }) => path === current.archive.path)) return;
   if (isIgnored(start, current, ...unrelated) || isContinued(start, current)) return;
+  // A promoted order book can be recreated before its first backup. Its data starts where the promotion left off.
+  const source = current.entry.predecessor;
+  if (source !== undefined && !isClaimed(current.entry) && current.archive.ownership === own.ownership) {
+    const { entry: promoted } = await own.other(source).fence.inspect();
+    if ((start.dataSequence ?? 0) >= promoted.floor) return;
+  }
   if (start.isRecovered !== true || (await isAhead(current, start)))
     throw await conflictWith(current, [], start, 'Unrelated');
 }
