@@ -91,6 +91,7 @@ test('a changed prefix and a rebuilt primary leave one writer, no ID twice and o
     await site.reaches('east', 'BackupTargetInUse');
     expect(await site.sluice('promote', 'west', '--force')).toMatchObject({ code: 0 });
     await site.serves('west');
+    await site.archived('west');
     for (const name of ['east', 'west']) await site.withdraw(name);
     await orders.more();
 
@@ -121,8 +122,8 @@ test('spec.bootstrap that stays in the manifest does not return to its restore p
     await site.serves('east');
     const orders = await startRecordingClient(cluster, namespace, { east: '/v1/orders' });
     await orders.more();
-    await site.withdraw('east');
     await site.archived('east');
+    await site.withdraw('east');
 
     await site.lose('east');
     await site.apply('east', { bootstrap });

@@ -7,7 +7,9 @@ import { startNats } from '../../../test-harness/servers/nats.ts';
 import type { BrokerServer } from '../../../test-harness/servers/server.ts';
 import { byTier, LONG_TAG } from '../../../test-harness/tier.ts';
 import { orderView } from '../../order-book/api/rest/views.ts';
-import { tradingCommands } from '../../order-book/exchange/testing/command-flow.ts';
+import { continueHistory } from '../../order-book/backup/continue-history.ts';
+import { Exchange } from '../../order-book/exchange/exchange.ts';
+import { listing, tradingCommands } from '../../order-book/exchange/testing/command-flow.ts';
 import { EventRig } from '../../order-book/publishing/events/testing/event-rig.ts';
 import { deleteStream } from '../../order-book/publishing/events/testing/read-batches.ts';
 import { historyErrors } from '../errors.ts';
@@ -183,6 +185,26 @@ describe.each(['JetStream', 'Redis', 'backups'])('account events from %s', (kind
     await expectOrdersOf(rig, promoted.book);
     const page = await rig.request('/api/v3/historicalTrades?symbol=BTCEUR&fromId=2');
     expect(page.json()).toMatchObject([{ id: 10_000_000_002 }, { id: 10_000_000_003 }]);
+  });
+
+  test('stop until a rewind if the book starts over without data', onOneSource, async () => {
+    const rig = await newHistory();
+    const before = attach(rig, rig.book);
+    await before.run({});
+    await drain(before.newTask());
+    const exchange = new Exchange();
+    // The rig needs the symbols before it records events.
+    for (const command of listing) exchange.apply(command, 1);
+    continueHistory(exchange, { unarchived: { floor: rig.book.exchange.sequence } });
+    exchange.lastRestore = { sequence: exchange.sequence, toSequence: 0 };
+    const empty = attach(rig, new ArchivedBook(exchange, rig.book.target, 2));
+    await empty.book.snapshot();
+    await empty.run({ time: LATER });
+    await expect(drain(empty.newTask())).rejects.toThrow('started over without data');
+    expect(Number(await position(rig))).toBe(0.5);
+    await rewind(rig.database, 0);
+    await drain(empty.newTask());
+    await expectOrdersOf(rig, empty.book);
   });
 
   test('stop if they belong to another book, which shares no command', onOneSource, async () => {

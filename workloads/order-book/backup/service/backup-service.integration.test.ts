@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { backupKeys, quorumKeys } from '@sluice/contract';
+import { backupKeys, memberReport, quorumKeys } from '@sluice/contract';
 import { createProcessKey, openLog, openRenewal } from '@sluice/kit';
 import { systemClock } from '@sluice/runtime/clock';
 import { createLogger, createMetrics, createRegistry } from '@sluice/runtime/telemetry';
@@ -153,6 +153,20 @@ test('a withdrawal is acknowledged only once the backups have it, while orders g
   await until('the retry is acknowledged', async () => (await transfer('first', 'withdrawal')).id);
   expect(await transfer('second', 'withdrawal')).toMatchObject({ id: 'second' });
   expect((await restore(archive)).exchange.ledger.transfers.find('second')?.outcome).toBe('applied');
+}, 120_000);
+
+test('the log gets the formats of this release only once no member reports an earlier one', async () => {
+  // The agents of these members report version 1.0.0.
+  pods = await startPods(3, undefined, undefined, { version: '1.1.0' });
+  const { members, leases } = pods;
+  const leader = leaderAmong(members);
+  expect(await place(leader, 'mixed')).toMatch(/^\d+$/);
+  expect(leader.book.store.exchange.isUpgraded).toBe(false);
+  for (const member of members.filter((other) => other !== leader)) {
+    await member.agent.stop();
+    leases.annotate(member.name, memberReport.keyOf('version'), '1.1.0');
+  }
+  await until('every member has the upgrade', () => members.every(({ book }) => book.store.exchange.isUpgraded));
 }, 120_000);
 
 test('members that started over are not appended to the old history', {

@@ -1,5 +1,6 @@
 import { eventually } from '@sluice/runtime/clock';
-import { recover, recoverWith } from '../../../order-book/backup/recover.ts';
+import { recoverWith } from '../../../order-book/backup/recover.ts';
+import { restore } from '../../../order-book/backup/restore.ts';
 import { restoreInPlace } from '../../../order-book/backup/restore-in-place.ts';
 import { type Book, type Environment, patience, read, untilIngested } from './environment.ts';
 import type { Trader } from './trader.ts';
@@ -28,6 +29,7 @@ async function tradeAndStop(
   return [book, toSequence];
 }
 
+/** The book continues without skipping IDs, as one of release 1.0.0 does, so the history must be rewound. */
 export async function loseData(
   environment: Environment,
   trader: Trader,
@@ -40,7 +42,9 @@ export async function loseData(
   ): Promise<unknown> => eventually(what, patience, async () => holds(await read(environment.api, 'status')));
   // Detecting and accepting a data loss takes at least this long.
   await untilStatus('the history reports that it is behind', ({ complete }) => !complete);
-  await environment.startTimeline((directory) => recover(archive, directory, { toSequence }), { hasNewSubject: true });
+  const fill = (directory: string): Promise<unknown> =>
+    recoverWith(() => restore(archive, { toSequence }), archive, directory);
+  await environment.startTimeline(fill, { hasNewSubject: true });
   trader.goBack(toSequence, { reusesNumbers: true });
   await tradeMore();
   await environment.ingest.kill();
@@ -55,8 +59,8 @@ export async function restoreBook(
   tradeMore: () => Promise<void>,
 ): Promise<void> {
   const [{ archive }, toSequence] = await tradeAndStop(environment, trader, tradeMore);
-  const restore = (directory: string): Promise<unknown> =>
+  const fill = (directory: string): Promise<unknown> =>
     recoverWith(() => restoreInPlace(archive, { toSequence }, archive), archive, directory);
-  await environment.startTimeline(restore, { hasNewSubject: false });
+  await environment.startTimeline(fill, { hasNewSubject: false });
   trader.goBack(toSequence, { reusesNumbers: false });
 }

@@ -105,8 +105,7 @@ const remedies: readonly Remedy[] = [
     offer: /Increase spec\.storage\.size/,
     act: (user, site) => user.edit(site, (spec) => ({ ...spec, storage: { ...spec.storage, size: '20Gi' } })),
   },
-  // The message offers a restore and the acceptance of the loss. The last digit decides which one the user takes.
-  { offer: /--in-place --to-sequence (\d*[02468])"/, act: (user, site, [, last]) => user.restore(site, Number(last)) },
+  { offer: /--in-place --to-sequence (\d+)"/, act: (user, site, [, last]) => user.restore(site, Number(last)) },
   // This site has fenced the other and then lost its promotion. The other's message offers to undo that, which loses nothing.
   {
     offer: /it was waiting for the data/,
@@ -137,6 +136,10 @@ const remedies: readonly Remedy[] = [
   { offer: /only an empty order book can start/, suits: hasNoData, act: startEmpty },
   { offer: /only an empty order book can start/, suits: isServing, act: recreateAsStandby },
   { offer: /(\S+accept-data-loss)=(\S+)/, act: acceptLoss },
+  {
+    offer: /The backups reach command .* uid: ([\w-]+)\}/,
+    act: (user, site, [, uid = '']) => user.restoreAsNewBook(site, { namespace: site.key.namespace, uid }),
+  },
 ];
 
 function isPromotable(site: Site): boolean {

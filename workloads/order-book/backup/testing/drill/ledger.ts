@@ -30,7 +30,9 @@ export class Ledger {
   }
 
   /** Returns how a restored order book differs from the requested recovery target, or undefined if it matches. */
-  findMismatch(request: Request, { sequence, orders }: Exchange): string | undefined {
+  findMismatch(request: Request, exchange: Exchange): string | undefined {
+    const { orders, lastRestore } = exchange;
+    const sequence = lastRestore?.toSequence ?? exchange.sequence;
     if ('toSequence' in request && sequence !== request.toSequence) return `it ends with command ${sequence}`;
     if ('atLeast' in request && sequence < request.atLeast) return `it ends with command ${sequence}`;
     const expected = this.orders.filter(({ id }) => id <= sequence);
