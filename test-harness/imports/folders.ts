@@ -285,6 +285,7 @@ export const folders: Readonly<Record<string, Folder>> = {
     'Serves the static files of the web page, and has no access to the order book.',
     kit,
   ),
+  'workloads/order-book/members/renewal.ts': folder('The backup pod and the members share the protocol of a renewal.'),
   'workloads/order-book/backup': folder(
     'Backup and restore run in a separate pod and do not depend on the client protocols.',
     contract,
