@@ -24,6 +24,7 @@ import { isRepeatable } from '../api/repeatable.ts';
 import { addRoutes } from '../api/rest/routes.ts';
 import { addMarketData } from '../api/streams/market-data.ts';
 import type { TimelineOptions } from '../api/timeline.ts';
+import type { ArchivedSequence } from '../backup/archived-sequence.ts';
 import type { BookStore } from '../log/book-store.ts';
 import type { CommandGate } from '../members/command-gate.ts';
 import { Forwarding } from '../members/forwarding/forwarding.ts';
@@ -32,7 +33,6 @@ import { LeaderSequence } from '../members/forwarding/leader-sequence.ts';
 import { VolumeFile } from '../members/volume-file.ts';
 import { addPageRoutes, type PageMode } from '../page/routes.ts';
 import type { Publication } from '../publishing/publication.ts';
-import type { ArchivedSequence } from './archived-sequence.ts';
 import type { BookConfig } from './symbols.ts';
 
 interface HttpApis {

@@ -35,7 +35,7 @@ function setUp() {
     const archiver = await JournalArchiver.open(
       { clock, log, archive, directory, retentionMs: 3 * DAY_MS },
       exchange.sequence,
-    );
+    ).catch((error) => store.close().then(() => Promise.reject(error)));
     const placeOrders = async (count: number, price = 100) => {
       for (let placed = 0; placed < count; placed++) await sequencer.submit(place({ price, timeMs: clock.now() }));
     };

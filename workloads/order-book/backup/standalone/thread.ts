@@ -4,7 +4,7 @@ import { CodedError, type ShutdownStep } from '@sluice/kit';
 import type { Clock } from '@sluice/runtime/clock';
 import { errors } from '../../errors.ts';
 import type { Exchange } from '../../exchange/exchange.ts';
-import { ArchivedSequence } from '../../service/archived-sequence.ts';
+import { ArchivedSequence } from '../archived-sequence.ts';
 import type { Point } from '../contents.ts';
 import type { Problem } from '../service/lease-report.ts';
 import type { StandaloneLocation } from './flags.ts';
