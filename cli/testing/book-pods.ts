@@ -1,5 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { RELEASE } from '@sluice/api';
 import { apiKeyVariables, bookVariables, variables } from '@sluice/contract';
 import { PersistentVolumeClaim, systemClock } from '@sluice/runtime';
 import { createLogger } from '@sluice/runtime/telemetry';
@@ -19,7 +20,7 @@ import { readSymbols } from '../../workloads/order-book/service/symbols.ts';
 import type { PodContext, PodRunner } from './local-pods.ts';
 
 const common = {
-  version: '1.0.0',
+  version: RELEASE,
   clock: systemClock,
   log: createLogger('book', process.env.SLUICE_TEST_LOG ?? 'silent'),
 };
