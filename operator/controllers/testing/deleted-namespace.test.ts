@@ -164,6 +164,15 @@ describe('an OrderBook whose namespace is deleted', () => {
     expect(await apply(operator, { bootstrap: { recovery: { orderBookName: 'a', target } } })).toBe(1n);
   });
 
+  test('is found in a record as release 1.1.0 stores it', async () => {
+    const operator = await inMemoryOperator();
+    const text = '{"time":"2027-01-05T00:00:00.000Z","uid":"earlier","isFinal":true,"facts":{"sequence":"7"}}';
+    const metadata = { namespace: 'sluice-system', name: 'sluice-issued-3' };
+    const data = { 'orderbook.shop.a': text };
+    await operator.client.create(ConfigMap, { apiVersion: 'v1', kind: 'ConfigMap', metadata, data });
+    expect(await apply(operator)).toBe(7n);
+  });
+
   test('is forgotten with deletionPolicy Delete', async () => {
     const operator = await usedBook({ deletionPolicy: 'Delete' });
     await recreateNamespace(operator);
