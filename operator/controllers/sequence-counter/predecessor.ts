@@ -35,7 +35,9 @@ function finalFacts(observed: Observed): Record<string, string> {
   const { now, wanted } = placementOf(counter, ledger);
   // The replicas outlive this reconcile. They may still reserve numbers from the Lease, or migrate the ledger into it.
   const staysInStore = now !== HOME && now === wanted && now === currentDestination(ledger);
-  const isInStore = staysInStore && findRegression(observed) === undefined;
+  // Only the Leases of Gapless replicas could show that the store has lost its last writes, and they go with the namespace.
+  const isGapless = counter.spec.ordering === 'Gapless' || counter.status?.ordering === 'Gapless';
+  const isInStore = staysInStore && !isGapless && findRegression(observed) === undefined;
   const { name, uid: counterUid = '' } = counter.metadata;
   const { annotations = {} } = retainedLedger(ledger, {
     name,
