@@ -15,7 +15,9 @@ const names = ['drain', 'order-book', 'sequence-counter', 'operator'];
 const digests = Object.fromEntries(
   names.map((name, index) => [`${name}:${version}`, `sha256:${`${index}`.repeat(64)}`]),
 );
-const imagesIn = (text: string) => text.match(/registry\.example[^\s"]+/g);
+/** Lists the images of this release. The catalog also has those of the previous one. */
+const imagesIn = (text: string) =>
+  text.match(/registry\.example[^\s"]+/g)?.filter((one) => one.includes(`:${version}`));
 
 describe('a released chart', () => {
   let folder = '';

@@ -5,7 +5,6 @@ import type { ObservedRoutes } from '../children/routes.ts';
 import type { FleetView } from '../framework/fleet-permit.ts';
 import type { ChannelState } from '../framework/release-channel.ts';
 import type { WithPredecessor } from '../framework/remember-issued.ts';
-import type { BackupClaimState } from './backup/backup-claim.ts';
 import type { ResourceQuota } from './file-journal/quota.ts';
 import type { BookState } from './transition/state.ts';
 
@@ -70,3 +69,6 @@ export interface ObservedBackup {
   /** The Backup resources that name the book, in name order. */
   readonly resources: readonly Backup[];
 }
+
+/** `missing` is reported only if the operator is to create the claim of the backup target. */
+export type BackupClaimState = 'missing' | 'member' | undefined;

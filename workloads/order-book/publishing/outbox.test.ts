@@ -43,6 +43,7 @@ function outboxOf(disk: MemoryDisk, base: number, last: number, world = 0) {
   const exchange = new Exchange();
   const markets = [btc, eth].map((config) => exchange.addMarket(config));
   for (const [index, market] of markets.entries()) market.tradeSequence = Math.floor((base + 1 - index) / 2);
+  exchange.tradeNumber = base;
   const listener: ExchangeListener = outbox.listen(exchange);
   const note = (from: number, to: number): void => {
     for (let number = from; number <= to; number++) {

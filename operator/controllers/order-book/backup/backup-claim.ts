@@ -3,13 +3,10 @@ import { ordinalOf } from '@sluice/contract';
 import { PersistentVolumeClaim, type ReconcileContext } from '@sluice/runtime';
 import { managedByLabel } from '../../children/labels.ts';
 import type { Rejection } from '../../framework/acceptance.ts';
-import type { Observed, ObservedBackup } from '../observed.ts';
+import type { BackupClaimState, Observed, ObservedBackup } from '../observed.ts';
 
 // The PersistentVolumeClaim of a backup target. It has no owner and is in no manifest, so no deletion of the order book
 // takes the backups with it.
-
-/** `missing` is reported only if the operator is to create the claim. */
-export type BackupClaimState = 'missing' | 'member' | undefined;
 
 export interface CreateBackupClaim {
   readonly kind: 'CreateBackupClaim';
