@@ -52,7 +52,7 @@ const leases = new Leases();
 leases.make('spot-leader', { [quorumKeys.members]: 'spot-0' });
 // The first snapshot waits until a member has recorded the backup history.
 leases.make('spot-0', { [PIN_KEY]: pin, [fenceKeys.lineage]: archive.path });
-leases.make('spot-backup');
+leases.make('spot-backup', { 'sluice.dev/kept-snapshots': '[]' });
 const key = createProcessKey('spot-backup-0');
 BackupService.start({
   clock,

@@ -91,6 +91,6 @@ test('a single member on an empty volume starts a new log only after the loss is
   await serving;
   expect(leases.annotation('spot-leader', quorumKeys.first)).toBe(leases.annotation('spot-0', quorumKeys.id));
   expect(leases.annotation('spot-leader', quorumKeys.first)).not.toBe(first);
-  await until('the symbol is listed', () => members[0]?.book.store.exchange.markets.size);
+  await until('the symbol is listed', () => (members[0]?.book.store.exchange.markets.size ?? 0) > 0);
   expect(Number(await place(leaderAmong(members), 'one'))).toBeGreaterThan(1e10);
 });

@@ -37,7 +37,6 @@ export class BackupRig {
 
   constructor() {
     this.book.append(listing);
-    this.keep([]);
   }
 
   archive(keys?: Keyring): Archive {

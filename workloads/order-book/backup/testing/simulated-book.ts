@@ -1,4 +1,4 @@
-import { backupReport, patchAnnotations } from '@sluice/contract';
+import { backupDirectives, backupReport, patchAnnotations } from '@sluice/contract';
 import type { Clock } from '@sluice/runtime/clock';
 import { ByteWriter } from '../../exchange/bytes.ts';
 import { type Command, writeCommand } from '../../exchange/command.ts';
@@ -17,7 +17,7 @@ const RENEW_MS = 2_000;
 export class SimulatedBook {
   readonly exchange = new Exchange();
   /** Annotations of the Lease `<book>-backup`. */
-  annotations: Record<string, string> = {};
+  annotations: Record<string, string> = backupDirectives.write({ keptSnapshots: [] });
   /** Whether the simulated order book accepts connections to its replicated log. */
   isReachable = true;
   private readonly clock: Clock;
