@@ -40,6 +40,17 @@ describe('retained volumes', { timeout: 60_000 }, () => {
     expect(readyPods(east)).toEqual(['spot-0', 'spot-1', 'spot-2']);
   });
 
+  test('continuing the backups keeps the unused volumes of the earlier book, which may have later commands', async () => {
+    const { east, user, act, offersRestore, reaches, serves } = await startSites({ replicas: 3 });
+    const retained = claims(east).slice(1);
+    await act(east, 'delete the resource and the first volume, and reapply it with one member');
+    await reaches(east, 'EarlierHistory');
+    await offersRestore(east);
+    await user.chooseHistory(east, 'restore');
+    await serves(east);
+    expect(claims(east)).toEqual(expect.arrayContaining(retained));
+  });
+
   test('a member with the log of an earlier book is not offered as a survivor', async () => {
     const { east, act, until, reaches } = await besideEarlierVolumes({ wasScaledIn: true });
     await act(east, 'scale');

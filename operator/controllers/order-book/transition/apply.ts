@@ -1,5 +1,5 @@
 import { Backup, objectStoreUrl } from '@sluice/api';
-import { backupDirectives, bookRequests, leaderDirectives, preRestoreBackupName } from '@sluice/contract';
+import { backupDirectives, bookRequests, leaderDirectives, ordinalOf, preRestoreBackupName } from '@sluice/contract';
 import { type ConditionInput, Lease, PersistentVolumeClaim, type PlannedDelete } from '@sluice/runtime';
 import { truncateMessage } from '../../sanitize-text.ts';
 import type { SyncBackupRecords } from '../backup/backup-records.ts';
@@ -47,7 +47,8 @@ export function requestSnapshot({ book, backup }: Observed, { next, needsSnapsho
  * nothing, and may be attached to another node than that claim.
  */
 export function obsoleteClaims(observed: Effective): readonly PersistentVolumeClaim[] {
-  const { book, claims } = observed;
+  const { book } = observed;
+  const claims = observed.claims.filter((claim) => !isLeftover(book, claim));
   const isRestore = book.state.step !== 'Steady' && book.state.type === 'Restore';
   if (!isRestore || objectStoreUrl(book.spec.backup?.target) === undefined || runsPreviousRelease(book)) return claims;
   // The restore is how a single member moves to a volume that the spec asks for.
@@ -57,6 +58,16 @@ export function obsoleteClaims(observed: Effective): readonly PersistentVolumeCl
     claim.metadata.deletionTimestamp === undefined &&
     !outdated.includes(claim);
   return claims.filter((claim) => !isKept(claim));
+}
+
+/**
+ * Whether an earlier resource of this name left the claim, and no member uses it. It may have the last copy of commands
+ * that were never archived, and the ID of its log keeps it from joining.
+ */
+function isLeftover(book: EffectiveBook, { metadata }: PersistentVolumeClaim): boolean {
+  const isUnused = (ordinalOf(`data-${book.metadata.name}`, metadata.name) ?? 0) >= Math.max(1, book.spec.replicas);
+  const isOlder = Date.parse(metadata.creationTimestamp ?? '') < Date.parse(book.metadata.creationTimestamp ?? '');
+  return isUnused && isOlder && !runsPreviousRelease(book);
 }
 
 /** Returns the claims, and the Leases that describe their data, once no pod can write to either. */
