@@ -21,6 +21,7 @@ import { connectInCluster, type Lease } from '@sluice/runtime/kube';
 import { createLogger, type Logger } from '@sluice/runtime/telemetry';
 import { runAdmin } from './admin-call.ts';
 import { backupFromOptions } from './backup/standalone/flags.ts';
+import { admitWithoutBackups } from './backup/standalone/own-history.ts';
 import { BackupThread } from './backup/standalone/thread.ts';
 import { errors } from './errors.ts';
 import { bookCommand, type Flags, historyFromOptions } from './flags.ts';
@@ -74,12 +75,11 @@ async function main(): Promise<void> {
   if (pod !== undefined && members === undefined) await rm(bootstrapMarkerFile(directory), { force: true });
   const guard =
     pod && (await DataGuard.start({ ...pod, admission: podAdmission(directory), hasOwnLog: members?.hasOwnLog }));
-  const page = pageMode(flags.webPage, {
-    host: flags.host,
-    isStandalone: pod === undefined && flags.logSocket === undefined,
-  });
+  const isStandalone = pod === undefined && flags.logSocket === undefined;
+  const page = pageMode(flags.webPage, { host: flags.host, isStandalone });
   const tracing = await startTracing('order-book', version, log, systemClock);
-  const thread = backup && new BackupThread({ location: backup, directory, logLevel: flags.logLevel }, systemClock);
+  const { logLevel, allowMissingBackups = false } = flags;
+  const thread = backup && new BackupThread({ location: backup, directory, logLevel, allowMissingBackups }, systemClock);
   const service = await startBook({
     version,
     clock: systemClock,
@@ -93,6 +93,7 @@ async function main(): Promise<void> {
     admit: async (store) => {
       await guard?.admit(store);
       await thread?.admit(store.exchange);
+      if (isStandalone && thread === undefined) await admitWithoutBackups(directory, allowMissingBackups);
     },
     archived: thread?.archived,
     host: await listenHost(flags.host),

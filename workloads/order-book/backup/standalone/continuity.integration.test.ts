@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process';
-import { cpSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { request } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -20,9 +20,9 @@ function site() {
   const path = (name: string): string => join(folder, name);
   const target = path('backups');
 
-  async function start(name: string) {
+  async function start(name: string, backupFlags = ['--backup-target', target]) {
     const socketPath = path(`${name}.sock`);
-    const flags = ['--backup-target', target, '--admin-socket', socketPath];
+    const flags = [...backupFlags, '--admin-socket', socketPath];
     const process = new BookProcess({ symbols: SYMBOLS, data: path(name), flags });
     onTestFinished(() => process.remove());
     await process.start();
@@ -57,7 +57,9 @@ test('an older copy of the directory and an empty one do not listen, also while 
   expect(await book.transfer('out', 'withdrawal')).toMatchObject({ http: 201 });
   await book.process.end('SIGKILL');
 
-  await expect(start('copy')).rejects.toThrow(/SLUICE_BACKUP_DIVERGED.*backups restore --uid/);
+  await expect(start('copy')).rejects.toThrow(
+    new RegExp(`SLUICE_BACKUP_DIVERGED.*backups restore --target ${target} --namespace standalone --book book --uid `),
+  );
   await expect(start('empty')).rejects.toThrow(/SLUICE_BACKUP_OWNERSHIP.*another --backup-name/);
   renameSync(target, path('unmounted'));
   await expect(start('copy')).rejects.toThrow('SLUICE_BACKUP_UNAVAILABLE');
@@ -106,4 +108,36 @@ test('while the target is unavailable, orders succeed and a withdrawal is not ac
     http: 200,
     balance: { available: '997.000000' },
   });
+}, 120_000);
+
+test('a directory that has been backed up listens without those backups only after consent', async () => {
+  const { path, start } = site();
+  const refusal = /SLUICE_BACKUP_OWNERSHIP.*has been backed up.*--allow-missing-backups/;
+  const startAndStop = async (flags?: string[]) => (await start('data', flags)).process.end('SIGTERM');
+  await startAndStop();
+  mkdirSync(path('empty'));
+  await expect(start('data', ['--backup-target', path('empty')])).rejects.toThrow(refusal);
+  await expect(start('data', [])).rejects.toThrow(refusal);
+  const moved = ['--backup-target', path('moved')];
+  await expect(start('data', moved)).rejects.toThrow(/SLUICE_BACKUP_UNAVAILABLE.*--allow-missing-backups/);
+
+  await startAndStop([...moved, '--allow-missing-backups']);
+  await startAndStop(moved);
+  await startAndStop(['--allow-missing-backups']);
+  await startAndStop([]);
+  await startAndStop(moved);
+  await expect(start('data', [])).rejects.toThrow(refusal);
+}, 120_000);
+
+test('a directory restored from encrypted backups does not listen without their key', async () => {
+  const { path, target, start, restore } = site();
+  mkdirSync(path('secrets'));
+  writeFileSync(path('secrets/encryption-key'), 'k'.repeat(32));
+  const encrypted = ['--backup-target', target, '--backup-secrets', path('secrets')];
+  await (await start('data', encrypted)).process.end('SIGTERM');
+  await restore('restored', '--secrets', path('secrets'));
+  const histories = readdirSync(join(target, 'standalone/book'));
+  await expect(start('restored')).rejects.toThrow(/SLUICE_BACKUP_SECRET.*Set --backup-secrets/);
+  expect(readdirSync(join(target, 'standalone/book'))).toEqual(histories);
+  expect(await (await start('restored', encrypted)).transfer('in', 'deposit')).toMatchObject({ http: 201 });
 }, 120_000);

@@ -12,6 +12,7 @@ export interface BackupFlags {
   backupRegion?: string;
   backupSecrets?: string;
   backupRetentionDays: number;
+  allowMissingBackups?: boolean;
   logSocket?: string;
 }
 
@@ -47,6 +48,10 @@ export function addBackupOptions(command: Command): Command {
       option('--backup-retention-days <days>', 'length of the recovery window, in days', retentionDays)
         .default(30)
         .argParser(integer(1, 3_650)),
+    )
+    .option(
+      '--allow-missing-backups',
+      'start data that has been backed up with a new backup target, or with none; needed only once',
     );
 }
 

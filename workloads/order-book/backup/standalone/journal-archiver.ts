@@ -13,7 +13,7 @@ import { type Resumption, resume } from '../resume.ts';
 import { Housekeeper, isComplete } from '../service/housekeeper.ts';
 import { Shipper } from '../service/shipper.ts';
 import { digestOf, verifySnapshot } from '../verify.ts';
-import { checkClaim, claimHistory, remedyFor } from './own-history.ts';
+import { checkClaim, claimHistory, requireKey } from './own-history.ts';
 
 export interface JournalArchiverOptions {
   readonly clock: Clock;
@@ -60,12 +60,7 @@ export class JournalArchiver {
   static async open(options: JournalArchiverOptions, sequence: number): Promise<JournalArchiver> {
     await claimHistory(options.archive, options.directory);
     const resumption = await resume({ ...options, verifies: true }, undefined);
-    const newest = resumption.contents.snapshots.at(-1);
-    // A key that has gone missing must not turn encryption off.
-    if (resumption.key === undefined && resumption.restored === undefined && newest !== undefined)
-      await options.archive
-        .readSnapshot(newest)
-        .catch((error) => hasCode(error, errors.backupSecret) && Promise.reject(error));
+    if (resumption.restored === undefined) await requireKey(options.archive);
     const archiver = new JournalArchiver(options, resumption);
     await archiver.queue(sequence);
     return archiver;
@@ -151,7 +146,7 @@ export class JournalArchiver {
 
   private diverged(reason: string): CodedError {
     const { archive, directory } = this.options;
-    const message = `The journal in ${directory} does not continue the backups of ${archive.description}: ${reason}. ${remedyFor(archive.history)}`;
-    return new CodedError(errors.backupDiverged, message);
+    const message = `The journal in ${directory} does not continue the backups of ${archive.description}: ${reason}.`;
+    return new CodedError(errors.backupDiverged, message, { members: { uid: archive.history } });
   }
 }

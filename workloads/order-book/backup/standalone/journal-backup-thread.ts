@@ -1,26 +1,28 @@
 import { on } from 'node:events';
 import { parentPort, workerData } from 'node:worker_threads';
+import { CodedError } from '@sluice/kit';
 import { systemClock as clock } from '@sluice/runtime/clock';
 import { createLogger } from '@sluice/runtime/telemetry';
 import { errors, hasCode } from '../../errors.ts';
 import { archiveOf, targetOf } from '../location.ts';
 import { problemOf } from '../service/lease-report.ts';
 import { JournalArchiver } from './journal-archiver.ts';
-import { historyUid, recordChecked, wasChecked } from './own-history.ts';
+import { historyUid, recordChecked, remedyFor, requireHistory, wasChecked } from './own-history.ts';
 import type { BackupThreadData, FromBackupThread, ToBackupThread } from './thread.ts';
 
-const { location, directory, logLevel } = workerData as BackupThreadData;
+const { location, directory, logLevel, allowMissingBackups } = workerData as BackupThreadData;
 if (parentPort === null) throw new Error('the journal backups must run in a worker thread');
 const port = parentPort;
 const log = createLogger('order-book-backup', logLevel);
-const uid = await historyUid(directory, location.target);
+const uid = await historyUid(directory, location.target, allowMissingBackups);
 const send = (message: FromBackupThread): void => port.postMessage(message);
 
 async function open(sequence: number): Promise<JournalArchiver> {
   const archive = archiveOf(targetOf(location), location, uid);
+  if (!allowMissingBackups) await requireHistory(archive, directory);
   const retentionMs = location.retentionDays * 86_400_000;
   const opened = await JournalArchiver.open({ clock, log, archive, directory, retentionMs }, sequence);
-  await recordChecked(directory);
+  await recordChecked(directory, location);
   return opened;
 }
 
@@ -40,8 +42,11 @@ for await (const [applied] of on(port, 'message') as AsyncIterable<[ToBackupThre
     failure = undefined;
   } catch (error) {
     const isOutdated = hasCode(error, errors.backupOwnership, errors.backupDiverged);
-    if (isOutdated || !(await wasChecked(directory))) {
-      send({ refusal: problemOf(error as Error) });
+    if (isOutdated || !(await wasChecked(directory, location))) {
+      const problem = problemOf(error as Error);
+      const ahead = error instanceof CodedError ? error.members?.uid : undefined;
+      const remedy = typeof ahead === 'string' ? ` ${remedyFor(location, ahead)}` : '';
+      send({ refusal: { ...problem, message: problem.message + remedy } });
       break;
     }
     if ((error as Error).message !== failure) log.error({ err: error }, 'the backups are failing; retrying');

@@ -13,6 +13,7 @@ export interface BackupThreadData {
   readonly location: StandaloneLocation;
   readonly directory: string;
   readonly logLevel: string;
+  readonly allowMissingBackups: boolean;
 }
 
 /** The commands that the book has applied. The thread responds to `check`, and ends after `last`. */
