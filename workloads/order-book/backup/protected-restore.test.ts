@@ -72,6 +72,8 @@ test('an account with an undone withdrawal can enter only that one, until it is 
   exchange.apply(upgrade, 1);
   expect(exchange.apply({ ...paid, id: 'new' }, 1)).toMatchObject({ rejection: 'accountBlocked' });
   expect(exchange.apply({ ...paid, id: 'other', isFinal: false }, 1)).toMatchObject({ rejection: 'accountBlocked' });
+  for (const changed of [{ amount: paid.amount + 1n }, { amount: 1n, isFinal: false }, { asset: 'BTC' }])
+    expect(exchange.apply({ ...paid, ...changed }, 1)).toMatchObject({ rejection: 'accountBlocked' });
   expect(exchange.apply(paid, 1)).toMatchObject({ transferred: { repeated: false } });
   exchange.apply({ kind: 'kill', timeMs, account: 'alice', blocked: false }, 1);
   expect(exchange.apply({ ...paid, id: 'new' }, 1)).toMatchObject({ rejection: 'accountBlocked' });

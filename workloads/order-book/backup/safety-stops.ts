@@ -1,5 +1,5 @@
 import type { Exchange } from '../exchange/exchange.ts';
-import { UNKNOWN_IDS } from '../exchange/ledger/ledger.ts';
+import { UNKNOWN_IDS, undoneEntries } from '../exchange/ledger/ledger.ts';
 import { CONTINUOUS, HALTED } from '../matching/book.ts';
 import { MAX_PRICE } from '../matching/ladder.ts';
 import { fundedAccounts, type ReplacedMarket, type ReplacedState, undoneTransfers } from './replaced-state.ts';
@@ -17,7 +17,8 @@ export function keepSafetyStops(restored: Exchange, latest: ReplacedState): void
   for (const account of latest.blocked) block(restored, account);
   for (const [account, ids] of latest.undoneWithdrawals) blockWithdrawals(restored, account, ids);
   const { transfers, isComplete } = undoneTransfers(restored, latest);
-  for (const { type, account, id } of transfers) if (type === 'withdrawal') blockWithdrawals(restored, account, [id]);
+  for (const transfer of transfers)
+    if (transfer.type === 'withdrawal') blockWithdrawals(restored, transfer.account, Object.values(undoneEntries(transfer)));
   if (!isComplete) blockFundedAccounts(restored);
 }
 

@@ -128,7 +128,7 @@ export function addTransferRoutes(app: FastifyInstance, options: AdminRoutesOpti
 function explainBlock(error: unknown): never {
   if (!hasCode(error, errors.accountBlocked)) throw error;
   const message =
-    'A restore has undone withdrawals of this account, so it can make no new one. Send those again with their original IDs and "final":false, as the report of the restore lists them. Then unblock the account, and use a new ID.';
+    'A restore has undone withdrawals of this account, so it can make no new one. Send those again with their original IDs, assets and amounts and "final":false, as the report of the restore lists them. Then unblock the account, and use a new ID.';
   throw new CodedError(errors.accountBlocked, message);
 }
 

@@ -18,6 +18,14 @@ export const MAX_SUPPLY = 2n ** 128n - 1n;
 /** Among the IDs of an account's undone withdrawals, it stands for those that the restore could not identify. */
 export const UNKNOWN_IDS = '';
 
+/**
+ * Returns the entries of `undoneWithdrawals` that reserve the ID of a withdrawal, and permit it with its own asset and
+ * amount. An ID has no spaces, and an entry that is only an ID permits any terms. Snapshots store the entries.
+ */
+export function undoneEntries({ id, asset, amount }: Transfer): { reserved: string; permitted: string } {
+  return { reserved: `${id} `, permitted: `${id} ${amount} ${asset}` };
+}
+
 export interface Balance {
   readonly asset: Asset;
   readonly available: bigint;
@@ -40,7 +48,7 @@ export class Ledger {
   readonly transfers = new Transfers();
   /** The indexes of the accounts that can have a balance. They are never released. */
   readonly funded = new Set<number>();
-  /** The IDs of the withdrawals that a restore has undone, by account. Until it is unblocked, it can make no others. */
+  /** The `undoneEntries` of each account's undone withdrawals. Until it is unblocked, it can make no others. */
   readonly undoneWithdrawals = new Map<string, Set<string>>();
   /** The index of the account that receives fees, or 0 if balances are disabled. */
   feeAccount = 0;
@@ -199,7 +207,10 @@ export class Ledger {
   private transferNew(transfer: Transfer, asset: Asset, { createdMs, isFinal }: TransferCommand): TransferOutcome {
     const change = (transfer.type === 'deposit' ? transfer.amount : -transfer.amount) * asset.unit;
     const undone = change < 0n ? this.undoneWithdrawals.get(transfer.account) : undefined;
-    const isNewPayout = undone !== undefined && !undone.has(transfer.id);
+    const { reserved, permitted } = undoneEntries(transfer);
+    const isNewPayout = undone !== undefined && !undone.has(permitted) && !undone.has(transfer.id);
+    // The ID must stay available for the withdrawal that was undone.
+    if (isNewPayout && undone.has(reserved)) return 'accountBlocked';
     const mayBeUndone = isNewPayout && undone.has(UNKNOWN_IDS);
     // Only its sender can tell that it repeats an unidentified withdrawal, so a rejection must not use up the ID.
     if (mayBeUndone && isFinal) return 'accountBlocked';
