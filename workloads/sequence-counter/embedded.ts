@@ -75,7 +75,7 @@ export async function startEmbedded(options: EmbeddedOptions): Promise<void> {
   const marker =
     'folder' in store
       ? new TokenMarker(join(store.folder, 'tokens-required'))
-      : new DatabaseLocation(store, state).tokenMarker;
+      : undefined;
   const file = { flag: '--manifest', auth: manifest?.auth };
   const access = resolveAccess(options, { file, whyExplicit: marker?.whyExplicit });
   const { auth } = access;
@@ -84,11 +84,16 @@ export async function startEmbedded(options: EmbeddedOptions): Promise<void> {
   const certificate = tls && (await openServerCertificate({ ...tls, clock: systemClock, log }));
   const ledger = await openLedger(store, counters, state, log);
   marker?.record(access);
-  const defaultCounter = await recordDefinitions(ledger, counters, randomUUID).catch(rethrowCoded);
+  // A ledger in a database keeps the record itself, because it is reached under many URLs and from many machines.
+  if ('url' in store && (await firstRead(ledger)).record.hasRequiredTokens)
+    resolveAccess(options, { file, whyExplicit: `the ledger ${store.name} has required tokens` });
+  const isGapless = manifest && manifest.ordering === 'Gapless';
+  const usage = 'url' in store ? { requiresTokens: auth !== undefined, isGapless } : {};
+  const defaultCounter = await recordDefinitions(ledger, counters, randomUUID, usage).catch(rethrowCoded);
   const location =
     'folder' in store ? `${store.folder}/ledger.sqlite` : `${store.name} in ${withoutPassword(store.url)}`;
   const source = (telemetry: SourceTelemetry): NumberSource =>
-    manifest?.ordering === 'Gapless' && 'url' in store
+    isGapless && 'url' in store
       ? gaplessSource({ log, counters, ledger }, store, telemetry)
       : blockSource({ log, counters, ledger }, telemetry);
   const { numbersPerSecondPerSubject, unused = [] } = manifest ?? {};
@@ -113,7 +118,7 @@ export async function startEmbedded(options: EmbeddedOptions): Promise<void> {
       ? 'not required: any client that can reach this address can request numbers (set --auth-issuer to require tokens)'
       : `required, with issuer ${auth.jwt.issuer} and audience ${auth.jwt.audience}`;
   process.stdout.write(`sluice-counter ${version}
-  numbers   curl -X POST ${address}/v1/next${manifest?.ordering === 'Gapless' ? " -H 'Idempotency-Key: example-1'" : ''}
+  numbers   curl -X POST ${address}/v1/next${isGapless ? " -H 'Idempotency-Key: example-1'" : ''}
   API       ${address}/openapi.json
   ledger    ${location}; counters: ${counters.map(({ name }) => name).join(', ')}
   tokens    ${tokens}

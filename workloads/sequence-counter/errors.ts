@@ -73,7 +73,7 @@ export const counterErrors = defineErrors({
   definitionChanged: {
     code: 'SLUICE_DEFINITION_CHANGED',
     status: 500,
-    title: 'A change to the cycle or the series of a standalone counter could repeat numbers',
+    title: 'A change to the cycle, series or ordering of a standalone counter could repeat or skip numbers',
   },
   stateUnusable: {
     code: 'SLUICE_STATE_UNUSABLE',

@@ -72,6 +72,9 @@ export interface LedgerRecord {
   readonly definitions?: readonly Definition[];
   /** Standalone: the counter that serves requests without a name. */
   readonly defaultCounter?: string;
+  /** Standalone in a database: whether a process has required tokens, and whether the last manifest was `Gapless`. */
+  readonly hasRequiredTokens?: boolean;
+  readonly isGapless?: boolean;
 }
 
 /** The settings of a counter that determine which numbers it has issued. Numbers are decimal strings. */

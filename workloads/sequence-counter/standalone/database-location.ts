@@ -1,4 +1,4 @@
-import { CodedError, type TokenMarker } from '@sluice/kit';
+import { CodedError } from '@sluice/kit';
 import { counterErrors } from '../errors.ts';
 import type { Numbers } from './safety-stop.ts';
 import type { StateDirectory } from './state-directory.ts';
@@ -16,10 +16,6 @@ export class DatabaseLocation {
     this.name = name;
     this.location = `${databaseOf(url)} (${name})`;
     this.state = state;
-  }
-
-  get tokenMarker(): TokenMarker | undefined {
-    return this.state.tokenMarkerAt(this.location);
   }
 
   /** Returns the marks of the ledger that was last used here. Throws SLUICE_STATE_UNUSABLE if they cannot be read. */

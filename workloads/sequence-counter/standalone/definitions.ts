@@ -8,32 +8,50 @@ import { LedgerConflict, type LedgerStore, readExisting } from '../ledger/ledger
 
 // No API server compares the manifest of a standalone counter with its previous version, so the ledger records it.
 
+/** How a process uses a ledger in a database. */
+interface Usage {
+  readonly requiresTokens?: boolean;
+  /** Undefined without a manifest. */
+  readonly isGapless?: boolean | undefined;
+}
+
 /**
- * Records the definitions of `counters`, and resolves to the name of the default counter. Rejects with
- * SLUICE_DEFINITION_CHANGED if a change could repeat numbers.
+ * Records `usage` and the definitions of `counters`, and resolves to the name of the default counter. Rejects with
+ * SLUICE_DEFINITION_CHANGED if a change could repeat numbers or leave a gap in a `Gapless` ledger.
  */
 export async function recordDefinitions(
   ledger: LedgerStore,
   counters: readonly CounterConfig[],
   newNonce: () => string,
+  usage: Usage,
 ): Promise<string> {
   const snapshot = await readExisting(ledger);
   const { record } = snapshot;
+  if (record.isGapless && usage.isGapless === undefined) {
+    const message =
+      'The ledger has Gapless ordering, and a start without a manifest would leave gaps in its numbers. Specify its --manifest, or create another ledger with --ledger-name and --new-ledger.';
+    throw new CodedError(counterErrors.definitionChanged, message);
+  }
   const definitions = updatedDefinitions(record, counters);
   const names = counters.map(({ name }) => name);
   const defined = record.definitions?.map(({ name }) => name) ?? [];
   const marked = record.nonce === '' ? undefined : [...record.marks.keys(), ...defined];
   const { defaultCounter = chooseDefaultCounter(names, marked) } = record;
-  const isRecorded = record.defaultCounter !== undefined && isDeepStrictEqual(definitions, record.definitions ?? []);
+  const updated = {
+    ...record,
+    defaultCounter,
+    ...(definitions.length > 0 && { definitions }),
+    ...(usage.requiresTokens && { hasRequiredTokens: true }),
+    ...((usage.isGapless || record.isGapless) && { isGapless: usage.isGapless === true }),
+  };
   // A stopped ledger accepts no change but an advance.
-  if (record.formatVersion !== FORMAT_VERSION || isRecorded) return defaultCounter;
+  if (record.formatVersion !== FORMAT_VERSION || isDeepStrictEqual(updated, record)) return defaultCounter;
   try {
-    const recorded = { ...record, definitions, defaultCounter, nonce: newNonce() };
-    await ledger.write(recorded, snapshot, new AbortController().signal);
+    await ledger.write({ ...updated, definitions, nonce: newNonce() }, snapshot, new AbortController().signal);
     return defaultCounter;
   } catch (error) {
     if (!(error instanceof LedgerConflict)) throw error;
-    return recordDefinitions(ledger, counters, newNonce);
+    return recordDefinitions(ledger, counters, newNonce, usage);
   }
 }
 

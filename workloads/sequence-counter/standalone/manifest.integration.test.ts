@@ -1,5 +1,7 @@
 import { rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
 import { join } from 'node:path';
+import { listen } from '@sluice/kit';
 import { expect, onTestFinished, test } from 'vitest';
 import { startPostgres } from '../../../test-harness/servers/postgres.ts';
 import { LONG_TAG } from '../../../test-harness/tier.ts';
@@ -41,6 +43,9 @@ test('a gapless counter survives a kill, and stops after a restore until it is a
   await expect.poll(() => take(second, 'two')).toMatchObject({ value: '5' });
   expect(await take(second, 'one')).toMatchObject({ value: '0' });
   await second.end('SIGKILL');
+  await expect(start('--ledger', urlOf(postgres), '--counter', 'a')).rejects.toThrow(
+    /^SLUICE_DEFINITION_CHANGED: The ledger has Gapless ordering/,
+  );
 
   await rowsOf(
     postgres,
@@ -153,4 +158,19 @@ test('a process stops reserving numbers when another one changes the cycle', { t
   await startWith(900);
   expect(await take(earlier, 'k', { count: 1_000 })).toMatchObject({ code: 'SLUICE_NO_NUMBERS' });
   expect(earlier.output()).toContain('has changed the cycle of counter a');
+});
+
+test('a ledger that has required tokens needs consent under any URL and on any machine', { tags: LONG_TAG }, async () => {
+  const postgres = await startPostgres();
+  onTestFinished(() => postgres.stop());
+  const issuer = createServer((_request, response) => response.end());
+  onTestFinished(() => void issuer.close());
+  const tokenFlags = [`--auth-issuer=http://127.0.0.1:${await listen(issuer, 0, '127.0.0.1')}`, '--auth-audience=test'];
+  const { start } = createMachine();
+  await (await start('--ledger', urlOf(postgres), '--new-ledger', ...tokenFlags)).end('SIGTERM');
+  const refusal = /has required tokens.*--allow-anonymous/;
+  await expect(start('--ledger', urlOf(postgres).replace('127.0.0.1', 'localhost'))).rejects.toThrow(refusal);
+  const anonymous = await start('--ledger', urlOf(postgres), '--allow-anonymous');
+  expect(await anonymous.next()).toMatch(/^\d+$/);
+  await expect(createMachine().start('--ledger', urlOf(postgres))).rejects.toThrow(refusal);
 });

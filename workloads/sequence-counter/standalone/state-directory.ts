@@ -3,7 +3,7 @@ import { accessSync, constants, existsSync, mkdirSync, readFileSync, renameSync,
 import { isAbsolute, join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { paddedValue } from '@sluice/contract';
-import { CodedError, TokenMarker } from '@sluice/kit';
+import { CodedError } from '@sluice/kit';
 import { syncDirectoryBlocking } from '@sluice/kit/sync-directory';
 import { parseValue } from '../core/value.ts';
 import { counterErrors } from '../errors.ts';
@@ -28,8 +28,6 @@ interface LocationIndex {
   /** Returns the default counter that was saved with the marks of a ledger. */
   defaultCounterOf(ledgerId: string): string | undefined;
   saveLedgerAt(location: string, ledgerId: string): void;
-  /** The record that the ledger at this location has required tokens. Undefined without a state directory. */
-  tokenMarkerAt(location: string): TokenMarker | undefined;
   /** Whether the last start in the folder had `--new-ledger` although the ledger existed. */
   hasLeftoverFlag(folder: string): boolean;
   saveLeftoverFlag(folder: string, isLeftover: boolean): void;
@@ -52,7 +50,6 @@ const noCopy: StateDirectory = {
   ledgerAt: () => undefined,
   defaultCounterOf: () => undefined,
   saveLedgerAt: () => undefined,
-  tokenMarkerAt: () => undefined,
   hasLeftoverFlag: () => false,
   saveLeftoverFlag: () => undefined,
 };
@@ -110,11 +107,11 @@ function copyIn(directory: string): MarkCopy & Pick<LocationIndex, 'defaultCount
 }
 
 /**
- * The files of a location are named after its SHA-256 hash. One contains only the ledger's UUID, and empty ones mark
- * a leftover `--new-ledger` and the use of tokens.
+ * The files of a location are named after its SHA-256 hash. One contains only the ledger's UUID, and an empty one marks
+ * a leftover `--new-ledger`.
  */
 function indexIn(directory: string): Omit<LocationIndex, 'defaultCounterOf'> {
-  const pathOf = (location: string, extension: 'ledger-id' | 'new-ledger' | 'tokens-required'): string =>
+  const pathOf = (location: string, extension: 'ledger-id' | 'new-ledger'): string =>
     join(directory, `${createHash('sha256').update(location).digest('hex')}.${extension}`);
   return {
     ledgerAt(location) {
@@ -141,7 +138,6 @@ function indexIn(directory: string): Omit<LocationIndex, 'defaultCounterOf'> {
         throw unusable(cause);
       }
     },
-    tokenMarkerAt: (location) => new TokenMarker(pathOf(location, 'tokens-required')),
     hasLeftoverFlag: (folder) => existsSync(pathOf(folder, 'new-ledger')),
     saveLeftoverFlag(folder, isLeftover) {
       const path = pathOf(folder, 'new-ledger');
