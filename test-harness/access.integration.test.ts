@@ -65,8 +65,10 @@ describe.for(Object.entries({ book, counter, history }))('a standalone %s', ([, 
       '--auth-audience=test',
     ];
     const revoking = { auth: { jwt: { ...auth.jwt, revoked: { ids: ['stolen'] } } } };
-    expect((await run(revoking, ...tokenFlags)).refusal).toContain('cannot be combined');
-    expect((await run(revoking, '--allow-anonymous')).refusal).toContain('cannot be combined');
+    expect((await run(revoking, ...tokenFlags)).refusal).toContain('cannot be combined: remove the --auth-* flags');
+    expect((await run(revoking, '--allow-anonymous')).refusal).toContain(
+      'cannot be combined: remove --allow-anonymous',
+    );
   });
 
   test('needs tokens or consent to listen on all addresses', async () => {

@@ -79,7 +79,8 @@ async function main(): Promise<void> {
   const page = pageMode(flags.webPage, { host: flags.host, isStandalone });
   const tracing = await startTracing('order-book', version, log, systemClock);
   const { logLevel, allowMissingBackups = false } = flags;
-  const thread = backup && new BackupThread({ location: backup, directory, logLevel, allowMissingBackups }, systemClock);
+  const thread =
+    backup && new BackupThread({ location: backup, directory, logLevel, allowMissingBackups }, systemClock);
   const service = await startBook({
     version,
     clock: systemClock,

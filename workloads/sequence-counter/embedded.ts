@@ -72,10 +72,7 @@ export async function startEmbedded(options: EmbeddedOptions): Promise<void> {
   const counters = manifest?.counters ?? parseCounters(options.counter);
   await checkPorts(host, [port, adminPort]);
   const state = openStateDirectory(options.stateDir, process.env);
-  const marker =
-    'folder' in store
-      ? new TokenMarker(join(store.folder, 'tokens-required'))
-      : undefined;
+  const marker = 'folder' in store ? new TokenMarker(join(store.folder, 'tokens-required')) : undefined;
   const file = { flag: '--manifest', auth: manifest?.auth };
   const access = resolveAccess(options, { file, whyExplicit: marker?.whyExplicit });
   const { auth } = access;

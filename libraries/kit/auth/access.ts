@@ -41,8 +41,14 @@ export function resolveAccess(flags: AccessFlags, { file, whyExplicit }: AccessC
     { name: `the auth settings of ${file.flag}`, section: file.auth },
     { name: '--allow-anonymous', section: flags.allowAnonymous ? 'anonymous' : undefined },
   ].filter(({ section }) => section !== undefined);
-  if (new Set(sources.map(({ section }) => section)).size > 1)
-    throw new UsageError(`${sources.map(({ name }) => name).join(' and ')} cannot be combined: keep only one of them`);
+  if (new Set(sources.map(({ section }) => section)).size > 1) {
+    const flagsInUse = fromFlags === undefined ? '--allow-anonymous' : 'the --auth-* flags';
+    const remedy =
+      typeof file.auth === 'object'
+        ? `remove ${flagsInUse}, because only the file can hold revocations`
+        : 'keep only one of them';
+    throw new UsageError(`${sources.map(({ name }) => name).join(' and ')} cannot be combined: ${remedy}`);
+  }
   const risk = isLocal ? whyExplicit : `--host ${flags.host} accepts clients from other machines`;
   if (sources.length === 0 && risk !== undefined)
     throw new UsageError(

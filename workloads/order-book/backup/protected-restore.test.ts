@@ -163,3 +163,22 @@ test.for(['uid-2', 'restored', 'unrelated'])('a restore takes the later history 
   else expect(restored.blocked).toEqual(['alice']);
   if (uid === 'uid-2') expect((await restoreNewBook(later)).blocked).toEqual(['alice']);
 });
+
+test('the report of a second restore has one total, and lists a withdrawal that was entered again once', async () => {
+  const { rig, archive, restoreNewBook } = await funded();
+  await archive(transfer('withdrawal', 'alice'));
+  const { exchange } = await restoreNewBook();
+  for (const account of ['alice', 'bob']) exchange.apply(transfer('withdrawal', account), 1);
+  const later = rig.archive().sibling('restored');
+  const point = { sequence: exchange.sequence, timeMs: rig.clock.now() + 60_000 };
+  const progress = { entry: 1, epoch: 1, lastSequence: point.sequence };
+  await later.writeSnapshot(point, { progress, content: encodeExchange(exchange) }, rig.keys.current);
+  await later.writeWatermark(point, rig.keys.current);
+  await later.ownership.update((record) => claim(record, later.path, rig.archive().path));
+  const { report } = await restoreNewBook();
+  expect(report.filter((line) => /^(The restore undoes|Undone transfer)/.test(line))).toEqual([
+    expect.stringContaining('0 deposits and 2 withdrawals'),
+    expect.stringContaining('withdrawal-alice'),
+    expect.stringContaining('withdrawal-bob'),
+  ]);
+});

@@ -144,10 +144,8 @@ async function surveyName(source: Archive, links: readonly Link[]) {
 }
 
 function describe(exchange: Exchange, undone: readonly ReplacedState[], isUnchecked: boolean, remedies?: Remedies) {
-  const lines = undone.flatMap((state) => [
-    ...restoreWarnings(exchange, state, remedies),
-    ...restoreDetails(exchange, state),
-  ]);
+  const lines =
+    undone.length === 0 ? [] : [...restoreWarnings(exchange, undone, remedies), ...restoreDetails(exchange, undone)];
   if (!isUnchecked || !exchange.ledger.isOn) return lines;
   return [
     ...lines,

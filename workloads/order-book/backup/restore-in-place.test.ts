@@ -193,9 +193,9 @@ describe('Pay out 1,000 EUR, halt the symbol, block the account, then restore in
     latest.apply(transfer('withdrawal', 'user-0'), 1);
     const deposit = (id: number) => latest.apply({ ...transfer('deposit', 'other', 'EUR', 1n), id: `${id}` }, 1);
     for (let id = 2; id < TRANSFERS_KEPT; id++) deposit(id);
-    expect(restoreWarnings(restored, summarize(latest))[0]).toContain('undone withdrawal will be blocked: user-0.');
+    expect(restoreWarnings(restored, [summarize(latest)])[0]).toContain('undone withdrawal will be blocked: user-0.');
     for (const id of [0, 1]) deposit(id);
-    const [warning = ''] = restoreWarnings(restored, summarize(latest));
+    const [warning = ''] = restoreWarnings(restored, [summarize(latest)]);
     expect(warning).toMatch(/all funded accounts will be blocked: fees, user-0, .* and \d+ more\./);
     expect(warning.length).toBeLessThan(500);
   });

@@ -32,8 +32,8 @@ export async function previewRestoreInPlace(
   continueHistory(exchange, { ...ending, latest });
   return {
     restored: { ...restored, sequence },
-    warnings: restoreWarnings(exchange, latest),
-    details: restoreDetails(exchange, latest),
+    warnings: restoreWarnings(exchange, [latest]),
+    details: restoreDetails(exchange, [latest]),
   };
 }
 

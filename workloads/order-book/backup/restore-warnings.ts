@@ -1,9 +1,10 @@
 import { decimalText } from '@sluice/contract';
 import type { Exchange } from '../exchange/exchange.ts';
+import type { Transfer } from '../exchange/ledger/commands.ts';
 import { TRANSFER_IDS_KEPT } from '../exchange/ledger/transfer-ids.ts';
 import { TRANSFERS_KEPT } from '../exchange/ledger/transfers.ts';
 import { CONTINUOUS } from '../matching/book.ts';
-import { type ReplacedState, undoneTransfers } from './replaced-state.ts';
+import { type ReplacedState, type UndoneTransfers, undoneTransfers } from './replaced-state.ts';
 
 /** The maximum length of the names in one warning. */
 const MAX_LIST_LENGTH = 200;
@@ -25,17 +26,21 @@ export const STANDALONE_REMEDIES: Remedies = {
 };
 
 /**
- * Returns what a user must know before `restored` replaces `latest`, most serious first: at most six warnings of under
- * 500 characters each. The result is the same before and after the safety stops of `latest` are applied to `restored`.
+ * Returns what a user must know before `restored` replaces the `undone` states, most serious first: at most six warnings of under
+ * 500 characters each. The result is the same before and after the safety stops of those states are applied to `restored`.
  */
-export function restoreWarnings(restored: Exchange, latest: ReplacedState, remedies = PLUGIN_REMEDIES): string[] {
-  const { transfers, isComplete, overpaidAccounts } = undoneTransfers(restored, latest);
+export function restoreWarnings(
+  restored: Exchange,
+  undone: readonly ReplacedState[],
+  remedies = PLUGIN_REMEDIES,
+): string[] {
+  const { transfers, isComplete, overpaidAccounts } = allUndoneTransfers(restored, undone);
   const overpaid = new Set(overpaidAccounts);
-  const blocked = new Set([...restored.blocked, ...latest.blocked, ...overpaid]);
+  const blocked = new Set([...restored.blocked, ...undone.flatMap((state) => state.blocked), ...overpaid]);
   const otherBlocked = [...blocked].filter((account) => !overpaid.has(account)).sort();
-  const stopped = stoppedSymbols(restored, latest);
+  const stopped = stoppedSymbols(restored, undone);
   const warnings: string[] = [];
-  if (latest.hasBalances && !restored.ledger.isOn) {
+  if (undone.some((state) => state.hasBalances) && !restored.ledger.isOn) {
     warnings.push(
       `The recovery target is before balances were enabled, so every restored order will be canceled (${restored.orders.open} open) and every balance will be zero. To keep them, choose a later target.`,
     );
@@ -72,25 +77,43 @@ export function restoreWarnings(restored: Exchange, latest: ReplacedState, remed
 }
 
 /** Returns one line for every blocked account and undone transfer of a restore whose safety stops have been applied. */
-export function restoreDetails(restored: Exchange, latest: ReplacedState): string[] {
-  const { transfers, overpaidAccounts } = undoneTransfers(restored, latest);
+export function restoreDetails(restored: Exchange, undone: readonly ReplacedState[]): string[] {
+  const { transfers, overpaidAccounts } = allUndoneTransfers(restored, undone);
   const overpaid = new Set(overpaidAccounts);
   const accountLines = [...restored.blocked]
     .sort()
     .map((account) => `Blocked account: ${account}${overpaid.has(account) ? ' (undone withdrawal)' : ''}`);
   const needsTimes = (restored.ledger.transfers.ids?.size ?? 0) + transfers.length >= TRANSFER_IDS_KEPT;
+  const decimals = new Map(undone.flatMap((state) => [...state.decimals]));
   const transferLines = transfers.map(({ id, type, account, asset, amount, timeMs }) => {
-    const body = { id, type, account, asset, amount: decimalText(amount, latest.decimals.get(asset) ?? 0) };
+    const body = { id, type, account, asset, amount: decimalText(amount, decimals.get(asset) ?? 0) };
     const createdTime = needsTimes ? new Date(timeMs).toISOString() : undefined;
     return `Undone transfer: ${JSON.stringify({ ...body, createdTime, final: false })}`;
   });
   return [...accountLines, ...transferLines];
 }
 
-function stoppedSymbols(restored: Exchange, latest: ReplacedState): string[] {
+/** Lists a transfer once, although a later history may have entered it again. */
+function allUndoneTransfers(restored: Exchange, undone: readonly ReplacedState[]): UndoneTransfers {
+  const results = undone.map((state) => undoneTransfers(restored, state));
+  const byTerms = new Map<string, Transfer>();
+  for (const transfer of results.flatMap(({ transfers }) => transfers)) {
+    const { id, type, amount, asset, account } = transfer;
+    const terms = `${id} ${type} ${amount} ${asset} ${account}`;
+    if (!byTerms.has(terms)) byTerms.set(terms, transfer);
+  }
+  return {
+    transfers: [...byTerms.values()],
+    isComplete: results.every(({ isComplete }) => isComplete),
+    overpaidAccounts: [...new Set(results.flatMap(({ overpaidAccounts }) => overpaidAccounts))].sort(),
+  };
+}
+
+function stoppedSymbols(restored: Exchange, undone: readonly ReplacedState[]): string[] {
   const names = new Set<string>();
   for (const { config, book } of restored.markets.values()) if (book.phase !== CONTINUOUS) names.add(config.name);
-  for (const { config, phase } of latest.markets) if (phase !== CONTINUOUS) names.add(config.name);
+  for (const { config, phase } of undone.flatMap((state) => state.markets))
+    if (phase !== CONTINUOUS) names.add(config.name);
   return [...names].sort();
 }
 

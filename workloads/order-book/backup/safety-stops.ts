@@ -18,7 +18,8 @@ export function keepSafetyStops(restored: Exchange, latest: ReplacedState): void
   for (const [account, ids] of latest.undoneWithdrawals) blockWithdrawals(restored, account, ids);
   const { transfers, isComplete } = undoneTransfers(restored, latest);
   for (const transfer of transfers)
-    if (transfer.type === 'withdrawal') blockWithdrawals(restored, transfer.account, Object.values(undoneEntries(transfer)));
+    if (transfer.type === 'withdrawal')
+      blockWithdrawals(restored, transfer.account, Object.values(undoneEntries(transfer)));
   if (!isComplete) blockFundedAccounts(restored);
 }
 

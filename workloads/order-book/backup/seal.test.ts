@@ -30,7 +30,7 @@ test('a missing key is named by its ID', async () => {
   expect(Buffer.from(sealed).includes('orders')).toBe(false);
   await expect(unseal(id, sealed, [otherKey])).rejects.toMatchObject({
     code: 'SLUICE_BACKUP_SECRET',
-    message: expect.stringContaining(`key ${key.id}, but the Secret has only ${otherKey.id}`),
+    message: expect.stringMatching(`key ${key.id}, but the Secret has only ${otherKey.id}.*key-1 in .* --secrets`),
   });
 });
 

@@ -28,6 +28,9 @@ const MIN_COMPRESSED_BYTES = 1_024;
 /** Below this size, running zstd synchronously is faster than handing the work to the thread pool. */
 const MAX_INLINE_BYTES = 131_072;
 
+const STANDALONE_KEYS =
+  'Outside a cluster, that is the file previous-encryption-key-1 in the directory --secrets or --backup-secrets.';
+
 const compress = async (bytes: Uint8Array): Promise<Buffer> =>
   bytes.length < MAX_INLINE_BYTES ? zstdCompressSync(bytes) : promisify(zstdCompress)(bytes);
 const decompress = async (bytes: Uint8Array): Promise<Buffer> =>
@@ -131,7 +134,7 @@ async function unsealFormat1(name: string, sealed: Buffer, keys: readonly Encryp
     const packed = decrypted(Buffer.from(name), body, key);
     if (packed !== undefined) return { format: 1, key, content: await decompressed(name, packed) };
   }
-  const message = `Backup object ${name} is damaged, or is encrypted with another key. Add that key as a previous encryption key, or choose a recovery target that does not need the object.`;
+  const message = `Backup object ${name} is damaged, or is encrypted with another key. Add that key as a previous encryption key, or choose a recovery target that does not need the object. ${STANDALONE_KEYS}`;
   throw new CodedError(errors.backupDamaged, message, { members: { mayBeIntact: true } });
 }
 
@@ -168,7 +171,7 @@ function digestOf(context: Buffer, packed: Uint8Array): Buffer {
 function keyMissing(name: string, needed: string, keys: readonly EncryptionKey[]): CodedError {
   const available =
     keys.length === 0 ? 'no key is configured' : `the Secret has only ${keys.map(({ id }) => id).join(', ')}`;
-  const message = `Backup object ${name} is encrypted with ${needed}, but ${available}. Add the key as a previous encryption key.`;
+  const message = `Backup object ${name} is encrypted with ${needed}, but ${available}. Add the key as a previous encryption key. ${STANDALONE_KEYS}`;
   return new CodedError(errors.backupSecret, message);
 }
 

@@ -49,7 +49,7 @@ export function counterFor(
     const available = counters.filter((one) => mayUse(request, one)).map((one) => one.name);
     const problem =
       name === undefined
-        ? 'The default counter was removed, so a request must name its counter'
+        ? `The default counter was removed, so a request must name its counter. Requests without a name used "${defaultCounter}"`
         : `Counter "${name}" does not exist`;
     const message = `${problem}. Available counters: ${available.join(', ') || 'none'}.`;
     throw new CodedError(counterErrors.unknownCounter, message);

@@ -111,7 +111,7 @@ test('a request without a name keeps its counter when the list changes, and fail
     numbers.push(await counter.next());
     await counter.end('SIGTERM');
   }
-  expect(numbers).toEqual(['1', '2', expect.stringContaining('The default counter was removed'), '3']);
+  expect(numbers).toEqual(['1', '2', expect.stringMatching(/The default counter was removed.*used "invoices"/), '3']);
 });
 
 test('a request without a name keeps its counter when a lost ledger is recreated', async () => {
@@ -160,7 +160,9 @@ test('a process stops reserving numbers when another one changes the cycle', { t
   expect(earlier.output()).toContain('has changed the cycle of counter a');
 });
 
-test('a ledger that has required tokens needs consent under any URL and on any machine', { tags: LONG_TAG }, async () => {
+test('a ledger that has required tokens needs consent under any URL and on any machine', {
+  tags: LONG_TAG,
+}, async () => {
   const postgres = await startPostgres();
   onTestFinished(() => postgres.stop());
   const issuer = createServer((_request, response) => response.end());

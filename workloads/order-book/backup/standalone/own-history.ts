@@ -108,7 +108,10 @@ export async function recordChecked(directory: string, location: StandaloneLocat
 }
 
 /** Returns the ways to go on with a directory that lacks commands of the history `uid`. */
-export function remedyFor({ target, endpoint, region, secrets, namespace, book }: StandaloneLocation, uid: string): string {
+export function remedyFor(
+  { target, endpoint, region, secrets, namespace, book }: StandaloneLocation,
+  uid: string,
+): string {
   const flags = Object.entries({ target, endpoint, region, secrets, namespace, book, uid })
     .filter(([, value]) => value)
     .map(([name, value]) => `--${name} ${value}`);
