@@ -36,6 +36,7 @@ export function tradeSource(options: SourceOptions): Source {
   const markets = SYMBOLS.map((config) => exchange.addMarket(config));
   for (const [index, market] of markets.entries())
     market.tradeSequence = Math.floor((options.snapshot + 1 - index) / 2);
+  exchange.tradeNumber = options.snapshot;
   const listener = outbox.listen(exchange);
   const add = (number: number): void => {
     const { symbol, trade } = tradeOf(number, options.world);
