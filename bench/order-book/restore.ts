@@ -3,6 +3,7 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs, promisify } from 'node:util';
+import { continueHistory, skippedSequence } from '../../workloads/order-book/backup/continue-history.ts';
 import { archiveOf, targetOf } from '../../workloads/order-book/backup/location.ts';
 import { ByteWriter } from '../../workloads/order-book/exchange/bytes.ts';
 import { writeRecords } from '../../workloads/order-book/exchange/command.ts';
@@ -33,7 +34,7 @@ const root = await mkdtemp(join(tmpdir(), 'sluice-restore-'));
 const [target, secrets, data] = [join(root, 'backups'), join(root, 'secrets'), join(root, 'volume', 'data')];
 try {
   console.error(`Writing a backup of ${orders} open orders.`);
-  const { expected, snapshotBytes } = await writeBackup();
+  const { original, snapshotBytes } = await writeBackup();
   console.error('Restoring it.');
   const location = ['--target', target, '--secrets', secrets, '--encrypted', '--namespace', 'ns', '--book', 'spot'];
   const args = ['--import', REPORT_USAGE, PROGRAM, 'recover', ...location, '--pod', 'spot-0', '--data', data];
@@ -42,7 +43,9 @@ try {
   const elapsedMs = performance.now() - startMs;
   const usage: NodeJS.ResourceUsage & { peakMiB: number } = JSON.parse(stderr.trim().split('\n').at(-1) ?? '');
   const { exchange } = await replayDirectory({ disk, directory: data, warn: () => undefined });
-  if (digest(exchange) !== expected) throw new Error('The restored book differs from the original.');
+  // A recovery skips IDs by an amount that depends on the time, so let the original skip to the same point.
+  continueHistory(original, { unarchived: { floor: exchange.sequence - skippedSequence(0, {}) } });
+  if (digest(exchange) !== digest(original)) throw new Error('The restored book differs from the original.');
   const figures = {
     openOrders: exchange.orders.open,
     seconds: Math.round(elapsedMs / 10) / 100,
@@ -55,7 +58,7 @@ try {
   await rm(root, { recursive: true });
 }
 
-async function writeBackup(): Promise<{ expected: string; snapshotBytes: number }> {
+async function writeBackup(): Promise<{ original: Exchange; snapshotBytes: number }> {
   await mkdir(secrets);
   await writeFile(join(secrets, 'encryption-key'), 'benchmark'.repeat(4));
   const archive = archiveOf(targetOf({ target }), { namespace: 'ns', book: 'spot', secrets, encrypted: true }, 'uid');
@@ -91,7 +94,7 @@ async function writeBackup(): Promise<{ expected: string; snapshotBytes: number 
     await archive.writeSegment(first, { progress: progress(), content }, key);
   }
   await archive.writeWatermark(point(), key);
-  return { expected: digest(exchange), snapshotBytes };
+  return { original: exchange, snapshotBytes };
 }
 
 function emptyBook(): Exchange {
