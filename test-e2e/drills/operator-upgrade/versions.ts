@@ -11,7 +11,7 @@ const pinnedBook = { namespace, name: 'pinned-book' };
 const pinnedCounter = { namespace, name: 'pinned-numbers' };
 
 /** Moves every book and counter that has opted in to this release. */
-export async function upgradeFleet({ client, kubectl, cleanUp }: Drill, step: Step): Promise<void> {
+export async function upgradeFleet({ client, kubectl }: Drill, step: Step): Promise<void> {
   const metadata = { name: 'operator-upgrade' };
   const spec = { version: RELEASE, namespaces: [namespace, STANDBY_NAMESPACE], soakSeconds: 10, maxConcurrent: 2 };
   await client.create(FleetUpgrade, {
@@ -20,18 +20,12 @@ export async function upgradeFleet({ client, kubectl, cleanUp }: Drill, step: St
     metadata,
     spec,
   } as FleetUpgrade);
-  // After a successful run, the CRD is gone or new.
-  cleanUp.defer(() =>
-    kubectl('delete', 'fleetupgrade', metadata.name).then(
-      () => {},
-      () => {},
-    ),
-  );
   const { failure } = await eventually('the FleetUpgrade completes or halts', patience, async () => {
     const status = (await client.get(FleetUpgrade, { namespace: '', ...metadata }))?.status;
     step.update(status?.conditions?.find(({ type }) => type === 'Ready')?.message ?? '');
     return (status?.completionTime ?? status?.failure) === undefined ? undefined : status;
   });
+  await kubectl('delete', 'fleetupgrade', metadata.name);
   if (failure !== undefined) throw new Error(`the FleetUpgrade halted: ${JSON.stringify(failure)}`);
 }
 
