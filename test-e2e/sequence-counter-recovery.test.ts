@@ -3,6 +3,7 @@ import { ADVANCE_KEY, ADVANCE_REASON_KEY } from '@sluice/contract';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import { hostAddress } from '../hack/local/cluster/env.ts';
 import { openPort } from '../hack/local/deploy/expose.ts';
+import { OPERATOR_NAMESPACE } from '../hack/local/deploy/operator.ts';
 import { startPostgres } from '../test-harness/servers/postgres.ts';
 import { startRedis } from '../test-harness/servers/redis.ts';
 import { LONG_TAG } from '../test-harness/tier.ts';
@@ -62,7 +63,7 @@ async function take(key: string, body: object = {}): Promise<object> {
   return (await fetch(`${baseUrl}/v1/next`, { method: 'POST', headers, body: JSON.stringify(body) })).json() as object;
 }
 
-test('Gapless: the invoice series continue after the namespace is deleted and applied again', {
+test('Gapless: the invoice series continue in a cluster that has no record of the counter', {
   tags: LONG_TAG,
 }, async () => {
   const url = await startDatabase();
@@ -75,6 +76,8 @@ test('Gapless: the invoice series continue after the namespace is deleted and ap
     expect(await take('january-1', january)).toMatchObject({ value: '1' });
 
     await cluster.kubectl('delete', 'namespace', namespace, '--timeout=180s');
+    const records = [...'0123456789abcdef'].map((digit) => `sluice-issued-${digit}`);
+    await cluster.kubectl('-n', OPERATOR_NAMESPACE, 'delete', 'configmap', ...records, '--ignore-not-found');
     await cluster.kubectl('create', 'namespace', namespace);
     await install(namespace, url, spec);
     expect(await take('order-4')).toMatchObject({ value: '4' });

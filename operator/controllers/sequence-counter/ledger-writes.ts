@@ -48,13 +48,8 @@ export async function retainLedger(ctx: ReconcileContext, observed: Lease, reten
 }
 
 /** Creates a retained ledger again after it was deleted with its namespace. */
-export async function recreateLedger(
-  ctx: ReconcileContext,
-  key: ObjectKey,
-  lease: Lease,
-  isVerified: boolean,
-): Promise<void> {
-  await saveCopy(ctx, copyOf(lease, copyKey(key), isVerified ? PENDING : UNVERIFIED));
+export async function recreateLedger(ctx: ReconcileContext, key: ObjectKey, lease: Lease): Promise<void> {
+  await saveCopy(ctx, copyOf(lease, copyKey(key), UNVERIFIED));
   await recreateFromCopy(ctx, key);
 }
 

@@ -1,25 +1,22 @@
 import { SequenceCounter } from '@sluice/api';
-import { bookRequests, HOME, ledgerKeys, ledgerName, originKeys } from '@sluice/contract';
+import { bookRequests, ledgerKeys, ledgerName, originKeys } from '@sluice/contract';
 import { assertNewest, keyOf, Lease, type ReconcileContext } from '@sluice/runtime';
 import type { Issuer } from '../framework/remember-issued.ts';
 import { isBound, isUnverified, retainedLedger } from './binding.ts';
 import { fixedSettingsAnnotation } from './fixed-settings.ts';
-import { knownMarks, placeholderLedger, witnessedMarks } from './ledger.ts';
+import { knownMarks, placeholderLedger } from './ledger.ts';
 import { recreateLedger } from './ledger-writes.ts';
 import { ledgerLabels } from './names.ts';
 import type { Observed } from './observe.ts';
 import { statusLedgerUid } from './origin.ts';
-import { currentDestination, placementOf } from './placement.ts';
 import { findRegression } from './regression.ts';
 
 // The record of a deleted SequenceCounter holds the annotations of its retained ledger. If that ledger is gone too, the
-// operator creates it again for the successor, to which the rules for a retained ledger then apply.
-
-/** The fact that an external store has the ledger, against which the replicas can check the recreated Lease. */
-const IN_STORE = 'inStore';
+// operator creates it again for the successor, unverified. That also holds for an external store: the replicas outlive
+// the record, and the Leases that could show a loss of the store's last writes are deleted with the namespace.
 
 export type PredecessorChange =
-  | { readonly kind: 'RecreateLedger'; readonly lease: Lease; readonly isVerified: boolean }
+  | { readonly kind: 'RecreateLedger'; readonly lease: Lease }
   /** Deletes the unverified ledger of the predecessor, so that the counter starts over. */
   | { readonly kind: 'DiscardLedger'; readonly lease: Lease };
 
@@ -32,23 +29,17 @@ export const counterIssuer: Issuer<Observed> = {
 function finalFacts(observed: Observed): Record<string, string> {
   const { counter, ledger, members } = observed;
   if (ledger === undefined) return { ...placeholderLedger(counter, members).metadata.annotations };
-  const { now, wanted } = placementOf(counter, ledger);
-  // The replicas outlive this reconcile. They may still reserve numbers from the Lease, or migrate the ledger into it.
-  const staysInStore = now !== HOME && now === wanted && now === currentDestination(ledger);
-  // Only the Leases of Gapless replicas could show that the store has lost its last writes, and they go with the namespace.
-  const isGapless = counter.spec.ordering === 'Gapless' || counter.status?.ordering === 'Gapless';
-  const isInStore = staysInStore && !isGapless && findRegression(observed) === undefined;
   const { name, uid: counterUid = '' } = counter.metadata;
   const { annotations = {} } = retainedLedger(ledger, {
     name,
     counterUid,
     isVerified: false,
     fixedSettings: fixedSettingsAnnotation(counter, ledger),
-    marks: isInStore ? witnessedMarks(members) : knownMarks(counter, ledger, members),
+    marks: knownMarks(counter, ledger, members),
   }).metadata;
   const holderKeys: string[] = [ledgerKeys.holderAddress, ledgerKeys.holderPin];
   const kept = Object.entries(annotations).filter(([key]) => key.includes('sluice.dev/') && !holderKeys.includes(key));
-  return { ...Object.fromEntries(kept), ...(isInStore && { [IN_STORE]: 'true' }) };
+  return Object.fromEntries(kept);
 }
 
 /** Returns the change that must precede the first start of a counter whose predecessor has left no usable ledger. */
@@ -63,14 +54,14 @@ export function predecessorChange(observed: Observed): PredecessorChange | undef
   const isNew = findRegression(observed) === undefined && observed.isLedgerNameTaken !== true;
   if (predecessor === undefined || !isNew || accepted === shortUid(predecessor.uid)) return undefined;
   const { name, namespace = '' } = counter.metadata;
-  const { [IN_STORE]: inStore, ...recorded } = predecessor.facts;
+  const recorded = predecessor.facts;
   const unknown = placeholderLedger(counter, []);
   const annotations = {
     ...(recorded[ledgerKeys.epoch] === undefined ? unknown.metadata.annotations : recorded),
     [originKeys.counterUid]: predecessor.uid,
   };
   const metadata = { namespace, name: ledgerName(name), labels: ledgerLabels(name), annotations };
-  return { kind: 'RecreateLedger', lease: { ...unknown, metadata }, isVerified: inStore !== undefined };
+  return { kind: 'RecreateLedger', lease: { ...unknown, metadata } };
 }
 
 /** Names the predecessor whose unverified ledger stops the counter, so that one annotation cannot accept a later loss. */
@@ -90,7 +81,7 @@ export async function applyPredecessorChange(
   change: PredecessorChange,
 ): Promise<void> {
   await assertNewest(ctx, SequenceCounter, counter);
-  if (change.kind === 'RecreateLedger') return recreateLedger(ctx, keyOf(counter), change.lease, change.isVerified);
+  if (change.kind === 'RecreateLedger') return recreateLedger(ctx, keyOf(counter), change.lease);
   const { uid = '', resourceVersion = '' } = change.lease.metadata;
   await ctx.client.delete(Lease, keyOf(change.lease), { preconditions: { uid, resourceVersion }, signal: ctx.signal });
 }

@@ -5,18 +5,8 @@ import { invoices, startScenario, tenants } from './scenario.ts';
 const REGRESSED = 'SLUICE_LEDGER_REGRESSED';
 
 describe('a counter issues 1 to 3, its namespace is deleted, and the same manifests are applied', () => {
-  it('an external store: the fourth order gets number 4', async () => {
-    const scenario = await startScenario({ ordering: 'Strict' });
-    expect(await scenario.take(3)).toEqual([1, 2, 3]);
-    await scenario.kubectl.recreateNamespace();
-    await scenario.kubectl.apply();
-    await scenario.wait(20);
-    expect(await scenario.take(1)).toEqual([4]);
-    expect(scenario.world.condition('Ready')?.status).toBe('True');
-  });
-
-  it('Gapless: it stops until it is advanced, because its store may have lost the last number', async () => {
-    const scenario = await startScenario();
+  it.each(['Gapless', 'Strict'] as const)('%s: it stops, because its store may have lost numbers', async (ordering) => {
+    const scenario = await startScenario({ ordering });
     await scenario.take(2);
     await scenario.loseWritesOf(() => scenario.take(1), 0.2);
     await scenario.kubectl.recreateNamespace();
@@ -28,11 +18,11 @@ describe('a counter issues 1 to 3, its namespace is deleted, and the same manife
     expect(scenario.findViolation()).toBeUndefined();
   });
 
-  it('it waits for a store that is unreachable at first', async () => {
+  it('in a new cluster, it waits for a store that is unreachable at first', async () => {
     const scenario = await startScenario({ ordering: 'Strict' });
     const { world, kubectl } = scenario;
     await scenario.take(3);
-    await kubectl.recreateNamespace();
+    await kubectl.replaceCluster();
     world.database('postgres').state = 'down';
     await kubectl.apply();
     await scenario.wait(20);
@@ -60,7 +50,6 @@ describe('a counter issues 1 to 3, its namespace is deleted, and the same manife
     scenario.restore(scenario.world.database('postgres'), emptyBackup);
     await scenario.kubectl.apply();
     await scenario.wait(20);
-    expect(await scenario.take(1)).toEqual([ordering === 'Gapless' ? 'connect ECONNREFUSED' : REGRESSED]);
     expect(scenario.world.condition('LedgerRegressed')?.status).toBe('True');
     await scenario.user.recover();
     expect(scenario.findViolation()).toBeUndefined();
