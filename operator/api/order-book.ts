@@ -94,7 +94,7 @@ const journal = object(
   {
     type: optional(
       choice(
-        'Not needed for a new order book, which always has the replicated log: a Raft log that stores each command on a majority of the members. Replicated converts an order book that runs with a file journal, which restarts it once. File is accepted only while such an order book runs unchanged.',
+        'Not needed for a new order book, which always has the replicated log: a Raft log that stores each command on a majority of the members. Replicated converts an order book that runs with a file journal, which restarts it once. File keeps such an order book running unchanged, and has no effect on one that has the replicated log.',
         ['File', 'Replicated'],
       ),
     ),

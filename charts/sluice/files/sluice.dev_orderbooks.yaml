@@ -243,7 +243,8 @@ spec:
                       type: string
                       description: "Not needed for a new order book, which always has the replicated log: a Raft log that stores each command
                         on a majority of the members. Replicated converts an order book that runs with a file journal,
-                        which restarts it once. File is accepted only while such an order book runs unchanged."
+                        which restarts it once. File keeps such an order book running unchanged, and has no effect on
+                        one that has the replicated log."
                       enum:
                         - File
                         - Replicated

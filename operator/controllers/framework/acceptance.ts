@@ -72,7 +72,7 @@ export function authenticated(auth: Auth | undefined, anonymousAccess: string): 
 /** Rejects a version that is older than the previous release, or has no image in the catalog. */
 export function versionRejection(version: string, images: Readonly<Record<string, string>>): Rejection | undefined {
   if (isTooOld(version)) {
-    const message = `Version ${version} is not supported: operator ${RELEASE} runs version ${PREVIOUS_RELEASE} and later. Upgrade this resource to ${PREVIOUS_RELEASE} with the operator of that release. Its pods keep running unchanged.`;
+    const message = `Version ${version} is not supported: operator ${RELEASE} runs version ${PREVIOUS_RELEASE} and later. Set spec.version to a supported one. If the resource runs ${version}, first upgrade it to ${PREVIOUS_RELEASE} with the operator of that release. Its pods keep running unchanged.`;
     return { reason: 'UnsupportedVersion', message };
   }
   if (images[version] !== undefined) return undefined;
