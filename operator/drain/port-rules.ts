@@ -26,6 +26,7 @@ const PROBE_WORDS = 'health healthz healthcheck probes? ready readyz livez liven
 const PEER_WORDS = `peers? gossip raft cluster memberlist serf serflan serfwan replication transport interbroker intra
   internode epmd dist mesh election follower quorum jgroups sentinel`;
 const CLIENTLESS_WORDS = `${SCRAPE_WORDS} ${PROBE_WORDS} ${PEER_WORDS}`;
+const CLIENTLESS_HINT = words(CLIENTLESS_WORDS);
 const PEER = words(PEER_WORDS);
 const EXPORTER = words('exporter metrics kube-rbac-proxy');
 /** The API server keeps an HTTP/2 connection to a webhook. gRPC-Web works over HTTP/1.1. */
@@ -36,6 +37,7 @@ const STORE_WORDS = `postgres postgresql pgsql mysql mariadb redis valkey mongo 
 const STORE = words(STORE_WORDS);
 const STORE_NUMBERS = [1433, 2181, 2379, 3306, 4222, 5432, 5672, 6379, 9042, 9092, 11211, 27017];
 const APPLICATION_WORDS = 'web websecure wss? websockets? sse stream api ui';
+const APPLICATION = words(APPLICATION_WORDS);
 const HTTP = words(`https? ${APPLICATION_WORDS} admin management debug pprof`);
 /** Words that do not say who uses a port, as in `http-metrics` or `redis-sentinel`. */
 const NEUTRAL_WORDS = `https? tcp tls port check bus jmx envoy ${STORE_WORDS}`;
@@ -54,14 +56,15 @@ const named = (pattern: string): string => `${NAME}.matches('${pattern}')`;
 
 /** A name alone never turns draining off for the whole pod, because some port must serve its clients. */
 function ignoredByName(list: string, users: string): PortRule {
+  const pattern = words(list);
   return {
     mode: 'Ignore',
     reason: ({ names, namesInPod }) =>
       isNamedClientless(names) &&
       !namesInPod.every(isNamedClientless) &&
-      find(words(list), names) &&
+      find(pattern, names) &&
       `the name ${names[0]} marks a port for ${users}`,
-    cel: `variables.hasOtherPort && ${named(CLIENTLESS)} && ${named(words(list))}`,
+    cel: `variables.hasOtherPort && ${named(CLIENTLESS)} && ${named(pattern)}`,
   };
 }
 
@@ -121,10 +124,10 @@ export const clientRules: readonly PortRule[] = [
     mode: 'Request',
     reason: ({ names }) =>
       names.length > 0 &&
-      names.every((name) => find(words(CLIENTLESS_WORDS), [name])) &&
-      !find(words(APPLICATION_WORDS), names) &&
+      names.every((name) => find(CLIENTLESS_HINT, [name])) &&
+      !find(APPLICATION, names) &&
       `the name ${names[0]} suggests scrapers or peers, which stay connected`,
-    cel: `${named(words(CLIENTLESS_WORDS))} && !${named(words(APPLICATION_WORDS))}`,
+    cel: `${named(CLIENTLESS_HINT)} && !${named(APPLICATION)}`,
   },
   {
     mode: 'Connection',
