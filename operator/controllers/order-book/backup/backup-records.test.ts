@@ -62,7 +62,7 @@ test('only pending requests reach the backup pod, at most 16', () => {
   expect(requestsOf(Array.from({ length: 50 }, (_, at) => request(`r${at}`)))?.split(',')).toHaveLength(16);
 });
 
-test('the backup pod is told to keep the snapshots of the on-demand Backups in its history', () => {
+test('the backup directives list the snapshots of the on-demand Backups in the current history', () => {
   const completed = (name: string, uid: string) =>
     request(name, { phase: 'Completed', uid, snapshot: `snapshot-${name}` });
   const resources = [completed('own', 'uid-spot'), completed('earlier', 'uid-other')];
