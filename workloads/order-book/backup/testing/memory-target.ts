@@ -35,7 +35,7 @@ export class MemoryTarget implements Target {
   async *list(directory: string): AsyncGenerator<StoredObject[]> {
     for (let after = ''; ; ) {
       await this.before('list', directory);
-      const names = this.names().filter(
+      const names = this.names(directory).filter(
         (name) => name > after && name.startsWith(directory) && !name.includes('/', directory.length),
       );
       const page = names.slice(0, PAGE_OBJECTS);

@@ -45,7 +45,7 @@ export class TransferIds {
   private readonly capacity: number;
   private readonly pages: Page[] = [];
   /** The number of the newest entry of each bucket. Entries are numbered from 1, including the dropped ones. */
-  private readonly heads = new Uint32Array(BUCKETS);
+  private heads = new Uint32Array(0);
   private dropped = 0;
 
   constructor(capacity = TRANSFER_IDS_KEPT) {
@@ -127,7 +127,7 @@ export class TransferIds {
   }
 
   private findEntry(idHash: Buffer): Buffer | undefined {
-    for (let number = this.heads[bucketOf(idHash, 0)] as number; number > this.dropped; ) {
+    for (let number = this.heads[bucketOf(idHash, 0)] ?? 0; number > this.dropped; ) {
       const position = number - this.dropped - 1;
       const { entries, older } = this.pages[Math.floor(position / PAGE_ENTRIES)] as Page;
       const place = position % PAGE_ENTRIES;
@@ -148,6 +148,7 @@ export class TransferIds {
   }
 
   private addPage(): Page {
+    if (this.heads.length === 0) this.heads = new Uint32Array(BUCKETS);
     const page = {
       entries: Buffer.alloc(PAGE_ENTRIES * ENTRY_BYTES),
       older: new Uint32Array(PAGE_ENTRIES),
