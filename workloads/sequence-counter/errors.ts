@@ -42,6 +42,11 @@ export const counterErrors = defineErrors({
     status: 400,
     title: 'The series name is missing, does not fit the family, or is given for a counter that has no series',
   },
+  textTaken: {
+    code: 'SLUICE_TEXT_TAKEN',
+    status: 409,
+    title: 'Another series of the family has issued a number with the same formatted text',
+  },
   seriesRetired: {
     code: 'SLUICE_SERIES_RETIRED',
     status: 410,

@@ -13,6 +13,18 @@ export function textOf(value: bigint, { prefix, suffix = '', padding, encoding }
   return `${prefix}${digits.padStart(padding, '0')}${check}${suffix}`;
 }
 
+/** Returns the number that `format` displays as `digits` between its prefix and suffix, if there is one. */
+export function numberOf(digits: string, { padding, encoding }: NumberFormat): bigint | undefined {
+  const isDecimal = encoding === 'Decimal';
+  const symbols = isDecimal ? DIGITS.slice(0, 10) : DIGITS;
+  let value = 0n;
+  for (const symbol of isDecimal ? digits : digits.slice(0, -1)) {
+    if (!symbols.includes(symbol)) return undefined;
+    value = value * BigInt(symbols.length) + BigInt(symbols.indexOf(symbol));
+  }
+  return textOf(value, { prefix: '', padding, encoding }) === digits ? value : undefined;
+}
+
 function base32(value: bigint): string {
   let text = '';
   for (let left = value; left > 0n; left >>= 5n) text = `${DIGITS[Number(left & 31n)]}${text}`;

@@ -16,6 +16,7 @@ export class Draft {
   private readonly byRequest = new Map<string, Set<string>>();
   private readonly stored: ReadonlySet<string>;
   private readonly written = new Set<string>();
+  private readonly assumedNew = new Set<string>();
   private hasChanges = false;
 
   constructor(record: LedgerRecord, { entries, series }: TransactionState) {
@@ -35,6 +36,7 @@ export class Draft {
       return { next: rest, isRetired: this.retired.has(name) };
     }
     const id = seriesId(key);
+    if (!this.storedSeries.has(id)) this.assumedNew.add(id);
     return this.series.get(id) ?? this.storedSeries.get(id) ?? { next: start, isRetired: false };
   }
 
@@ -87,7 +89,8 @@ export class Draft {
     for (const [id, entry] of this.byNumber) {
       if (this.written.has(id)) (this.stored.has(id) ? updated : inserted).push(entry);
     }
-    return { record: { ...this.record, marks, retired: [...this.retired] }, inserted, updated, series: this.series };
+    const record = { ...this.record, marks, retired: [...this.retired] };
+    return { record, inserted, updated, series: this.series, assumedNew: this.assumedNew };
   }
 
   private index(entry: NumberEntry): string {

@@ -145,8 +145,7 @@ export function createPostgresRegister(options: PostgresRegisterOptions): Number
     transaction: Transaction,
     operations: readonly Operation[],
   ): Promise<{ state: TransactionState; layout: Layout; row?: LedgerRow }> {
-    const ids = operations.filter((operation) => operation.series !== undefined).map(seriesId);
-    const selectSeries = families.size > 0 ? sql.selectSeries(ids) : 'SELECT WHERE false';
+    const selectSeries = families.size > 0 ? sql.selectSeries(seriesIdsOf(operations)) : 'SELECT WHERE false';
     const statements = [
       USE_INDEXES,
       sql.lockLedger(),
@@ -180,7 +179,8 @@ export function createPostgresRegister(options: PostgresRegisterOptions): Number
     cached = undefined;
     const body = async (transaction: Transaction): Promise<{ result: T; after?: CachedLedger }> => {
       const { state, layout, row } = await read(sql, transaction, operations);
-      const { result, changes } = decide(state);
+      const known = new Set(seriesIdsOf(operations));
+      const { result, changes } = await decideWithSeries(sql, transaction, state, known, decide);
       const updates = changes?.updated.map((entry) => sql.updateEntry(entry)) ?? [];
       const statements = changes && row ? [sql.write(changes, row, layout, []), ...updates] : [];
       const [written] = await transaction.commit(...statements);
@@ -258,4 +258,25 @@ export function createPostgresRegister(options: PostgresRegisterOptions): Number
       (await list<SeriesRow>(currentSql().listSeries(counter, after, limit))).map(seriesOf),
     close: async () => pool.close(),
   };
+}
+
+function seriesIdsOf(operations: readonly Operation[]): string[] {
+  return operations.filter(({ series }) => series !== undefined).map(seriesId);
+}
+
+/** Repeats the decision until `state` has every series that it depends on. `known` are the IDs that were looked up. */
+async function decideWithSeries<T>(
+  sql: RegisterSql,
+  transaction: Transaction,
+  state: TransactionState,
+  known: ReadonlySet<string>,
+  decide: Decide<T>,
+): Promise<Decision<T>> {
+  const decision = decide(state);
+  const unknown = [...(decision.changes?.assumedNew ?? [])].filter((id) => !known.has(id));
+  if (unknown.length === 0) return decision;
+  const [{ rows }] = (await transaction.run(sql.selectSeries(unknown))) as [QueryResult<SeriesRow>];
+  if (rows.length === 0) return decision;
+  const series = new Map([...state.series, ...rows.map((row) => [row.counter, seriesOf(row)] as const)]);
+  return decideWithSeries(sql, transaction, { ...state, series }, new Set([...known, ...unknown]), decide);
 }

@@ -76,6 +76,8 @@ export interface Changes {
   /** Open numbers that have a new state or subject. */
   readonly updated: readonly NumberEntry[];
   readonly series: ReadonlyMap<string, SeriesState>;
+  /** The IDs of the series that the decision took to be new. If one of them exists, it must be repeated with that one. */
+  readonly assumedNew?: ReadonlySet<string>;
 }
 
 export interface Decision<T> {

@@ -72,6 +72,24 @@ async function startCounter(name: string, spec: object) {
 
 const forbidden = { code: 'SLUICE_FORBIDDEN' };
 
+test('two series whose parts join to one text never both issue it', async () => {
+  const series = { parts: [{ name: 'tenant' }, { name: 'month' }] };
+  const counters = [
+    { name: 'dashes', series, format: { prefix: '{tenant}-{month}-' } },
+    { name: 'digits', series, format: { prefix: '{month}/{tenant}' } },
+  ];
+  const admin = (await startCounter('texts', { counters })).as('admin');
+  const taken = { code: 'SLUICE_TEXT_TAKEN' };
+  expect(await admin.next('a', { series: 'a-b/c' })).toMatchObject({ text: 'a-b-c-1' });
+  expect(await admin.next('b', { series: 'a/b-c' })).toMatchObject(taken);
+  expect(await admin.next('c', { series: 'a-b/c' })).toMatchObject({ text: 'a-b-c-2' });
+  expect(await admin.next('d', { series: 'a/b-d' })).toMatchObject({ text: 'a-b-d-1' });
+
+  expect(await admin.next('e', { counter: 'digits', series: 'a1/may' })).toMatchObject({ text: 'may/a11' });
+  expect(await admin.next('f', { counter: 'digits', series: 'a/may', count: 11 })).toMatchObject(taken);
+  expect(await admin.next('g', { counter: 'digits', series: 'a/may', count: 10 })).toHaveProperty('texts.9', 'may/a10');
+});
+
 test('a new tenant or month gets its own series at once, with the name in the text, and only with its own token', async () => {
   const { as } = await startCounter('families', { counters: [invoices, tickets] });
   const acme = as('acme');

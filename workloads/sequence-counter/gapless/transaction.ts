@@ -16,6 +16,7 @@ import {
   type UpdateSeries,
 } from './register.ts';
 import { formatOfSeries, type SeriesKey, type SeriesState, seriesId } from './series.ts';
+import { findOtherReadings, type Reading } from './text-readings.ts';
 
 /** What each kind of operation returns. */
 export interface Results {
@@ -99,9 +100,27 @@ function take(context: Context, request: Take): Grant | CodedError {
     key,
     part,
   }));
+  for (const entry of entries) {
+    const conflict = textConflict(context, entry);
+    if (conflict !== undefined) return conflict;
+  }
   for (const entry of entries) draft.setEntry(entry);
   draft.setSeriesState(request, { next: last + step, isRetired });
   return grantOf(context, entries);
+}
+
+/** Returns an error if another series of the family has issued the text of `entry`. */
+function textConflict({ draft, counter }: Context, { series, response }: NumberEntry): CodedError | undefined {
+  const text = response?.text;
+  if (series === undefined || text === undefined || counter.format === undefined) return undefined;
+  const parts = counter.series?.parts.map(({ name }) => name) ?? [];
+  const readings = findOtherReadings(text, series, parts, counter.format);
+  const isIssued = ({ series: other, number }: Reading): boolean =>
+    hasPassed(counter, draft.seriesState(counter, { counter: counter.name, series: other }).next, number);
+  if (readings?.some(isIssued) === false) return undefined;
+  const problem = readings === undefined ? 'fits too many other series' : 'was already issued by another series';
+  const message = `The text ${text} of series ${series} ${problem}. Use another series name, or a format that separates the parts and the number with characters that the parts do not contain.`;
+  return new CodedError(counterErrors.textTaken, message);
 }
 
 function isSameRequest(entries: readonly NumberEntry[], { counter, series, count }: Take): boolean {
@@ -165,9 +184,7 @@ function unrecordedEntry(context: Context, settlement: Settle): NumberEntry | Co
   const { draft, counter } = context;
   const { subject, number } = settlement;
   const { next } = draft.seriesState(counter, settlement);
-  // A series that is still below `start` began before it was raised.
-  const isPassed = number < next && (number >= counter.start || next < counter.start);
-  if (!isPassed || !isInSequence(counter, next, number)) return new CodedError(counterErrors.unknownNumber);
+  if (!hasPassed(counter, next, number)) return new CodedError(counterErrors.unknownNumber);
   // The substitute contains a space, so no client can send it as a key.
   const key = settlement.key ?? `${seriesId(settlement)} ${number}`;
   if (draft.entriesOf(subject, key).length > 0) return keyReused();
@@ -194,6 +211,12 @@ function updateSeries({ draft, counter }: Context, update: UpdateSeries): Series
 /** Whether the operation states that the next number of its series is unused. */
 export function confirms(operation: Operation): boolean {
   return operation.kind === 'update' && (operation.next !== undefined || operation.isConfirmed === true);
+}
+
+/** Whether a series whose next number is `next` has issued or skipped `number`. */
+function hasPassed(counter: CounterConfig, next: bigint, number: bigint): boolean {
+  // A series that is still below `start` began before it was raised.
+  return number < next && (number >= counter.start || next < counter.start) && isInSequence(counter, next, number);
 }
 
 function isInSequence({ step, max = MAX_VALUE }: CounterConfig, next: bigint, number: bigint): boolean {
