@@ -287,7 +287,12 @@ export const conditionReasons: readonly ConditionReasons[] = [
       ['AllReplicasReady', 'True', 'All replicas issue numbers.', 'ok'],
       ['ScaledToZero', 'True', '`spec.replicas` is 0.', 'ok'],
       ['Progressing', 'False', 'Some replicas are not ready, or run an earlier spec.', 'unavailable'],
-      ['LedgerPending', 'False', 'The ledger has not been created in its store yet.', 'unavailable'],
+      [
+        'LedgerPending',
+        'False',
+        'The ledger has not been created in its store, or taken over there, yet.',
+        'unavailable',
+      ],
       ['StoreUnavailable', 'False', 'A replica cannot use the external store that the counter needs.', 'unavailable'],
       ['Exhausted', 'False', 'Every counter has reached its `max`.', 'unavailable'],
       ['NoHolder', 'False', 'No replica holds the ledger.', 'unavailable'],
@@ -317,7 +322,7 @@ export const conditionReasons: readonly ConditionReasons[] = [
       [
         'LedgerUnverified',
         'True',
-        'The ledger is a restored copy, or was retained while its counter was stopped.',
+        'The ledger is a restored copy, or its counter was deleted with its namespace or while it was stopped.',
         'warning',
       ],
     ],

@@ -4,6 +4,12 @@
 /** Error code of a member whose volume lacks commands that the order book acknowledged. */
 export const DATA_LOST = 'SLUICE_DATA_LOST';
 
+/**
+ * Annotation with which a user accepts one data loss of an OrderBook or a SequenceCounter. The value names the incident,
+ * so the annotation cannot accept a later one.
+ */
+export const ACCEPT_DATA_LOSS_KEY = 'sluice.dev/accept-data-loss';
+
 /** Annotations of the leader Lease. */
 export const dataLossKeys = {
   /**

@@ -224,7 +224,13 @@ export const wordKeys = {
 } as const;
 
 /** Why a replica with a sound ledger and store does not issue numbers as the spec requires. */
-export type NotReadyReason = 'Exhausted' | 'ChangingOrdering';
+export type NotReadyReason =
+  | 'Exhausted'
+  | 'ChangingOrdering'
+  /** It is about to continue a ledger that an earlier SequenceCounter has left in the store. */
+  | 'AwaitingLedger'
+  /** Another SequenceCounter is using that ledger. The replica also reports that as an error of the store. */
+  | 'LedgerInUse';
 
 /**
  * The prefix of the annotation that holds a counter's first unreserved value (one step above its high-water mark), on the ledger Lease

@@ -107,7 +107,8 @@ export async function assembleReplica(config: ReplicaConfig, environment: Replic
   return {
     peers,
     createSource,
-    runReports: (source, signal) => runReportLoop({ clock, random, ledger: external?.ledger, witness, source }, signal),
+    runReports: (source, signal) =>
+      runReportLoop({ clock, random, ledger: external?.ledger, named: external?.named, witness, source }, signal),
     close: () => ledger.close(),
   };
 }

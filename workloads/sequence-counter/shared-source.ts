@@ -8,6 +8,7 @@ import { Dispenser } from './gateway/dispenser.ts';
 import { Driver, type DriverOptions } from './ledger/driver.ts';
 import type { Ledger } from './ledger/ledger.ts';
 import { type NumberSource, type SourceTelemetry, waitingLimits } from './number-source.ts';
+import { DRAIN_MS } from './stream/holder-link.ts';
 import type { PeerLink, Peers } from './stream/peers.ts';
 
 export interface SharedSourceOptions {
@@ -103,15 +104,22 @@ export function createSharedSource(options: SharedSourceOptions, { registry, met
       // the ledger last, because no other replica could serve its requests in flight.
       const hasNoPeers = (): boolean => link?.hasNoPeers ?? true;
       let handedOver = false;
-      const release = async (): Promise<void> => {
-        if (!handedOver) await handOver(driver, link, log);
-        handedOver = true;
+      const releaseFirst = async (): Promise<void> => {
+        handedOver = !hasNoPeers();
+        if (handedOver) await handOver(driver, link, log);
+      };
+      const releaseLast = async (): Promise<void> => {
+        if (handedOver) return;
+        const hasPeers = !hasNoPeers();
+        await handOver(driver, link, log);
+        // A replica that has connected in the meantime may not have received its last numbers yet.
+        if (hasPeers) await pause(clock, DRAIN_MS);
       };
       return [
-        { name: 'hand over lease', run: () => (hasNoPeers() ? undefined : release()) },
+        { name: 'hand over lease', run: releaseFirst },
         { name: 'wait for endpoint removal', run: () => lameDuck(hasNoPeers()).run() },
         service,
-        { name: 'release ledger', run: release },
+        { name: 'release ledger', run: releaseLast },
         { name: 'peers', run: () => link?.close() },
         { name: 'ledger', run: () => driver.close() },
       ];

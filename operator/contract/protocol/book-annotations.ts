@@ -1,3 +1,4 @@
+import { ACCEPT_DATA_LOSS_KEY } from '../data-loss.ts';
 import { bookRequestKeys } from '../order-book.ts';
 import { type HistoryChoice, standbyKeys } from '../standby.ts';
 import { type RestoreRequest, transitionKeys } from '../transition.ts';
@@ -23,8 +24,7 @@ export const bookRequests = codec({
   promote: field(standbyKeys.promote, type.anyText),
   demote: field(transitionKeys.demote, type.anyText),
   restore: field(transitionKeys.restore, type.json(restoreRequestIn)),
-  /** Accepts one data loss. The value names the incident, so the annotation cannot accept a later one. */
-  acceptDataLoss: field('sluice.dev/accept-data-loss', type.anyText),
+  acceptDataLoss: field(ACCEPT_DATA_LOSS_KEY, type.anyText),
   /** Confirms that the volumes of a restored order book are complete. The value names the incident. */
   confirmRestore: field('sluice.dev/confirm-restore', type.anyText),
   /** Lets `spec.backup` leave a target that a standby has followed. The value names the history and that target. */

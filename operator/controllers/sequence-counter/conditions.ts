@@ -1,5 +1,5 @@
 import type { SequenceCounter } from '@sluice/api';
-import { bookRequests, HOME, hasHolder, REVISION_MARK, revisionPair } from '@sluice/contract';
+import { ACCEPT_DATA_LOSS_KEY, HOME, hasHolder, REVISION_MARK, revisionPair } from '@sluice/contract';
 import type { ConditionInput } from '@sluice/runtime';
 import { blocksReady } from '../children/exposure.ts';
 import { truncateMessage } from '../sanitize-text.ts';
@@ -51,7 +51,7 @@ export function nextStep(counter: SequenceCounter, model: Model): string {
   if (hasFamily) remedy += ' After the advance, each series waits until it is set or confirmed.';
   if (model.incident !== undefined) {
     const { name, namespace } = counter.metadata;
-    const accept = `${bookRequests.keyOf('acceptDataLoss')}=${model.incident}`;
+    const accept = `${ACCEPT_DATA_LOSS_KEY}=${model.incident}`;
     remedy += ` To start over and issue the numbers of the earlier SequenceCounter again, run "kubectl -n ${namespace} annotate seqc ${name} ${accept} --overwrite".`;
   }
   const reserved = spec.counters.flatMap(({ name, start, step }) => {
@@ -66,9 +66,10 @@ export function nextStep(counter: SequenceCounter, model: Model): string {
 /** Returns the message for an external store that the counter needs and cannot use, or undefined if there is none. */
 function storeOutage(
   { spec }: SequenceCounter,
-  { placement: { now, wanted }, ledger, storeError }: Model,
+  { placement: { now, wanted }, ledger, storeError, notReadyReason }: Model,
 ): string | undefined {
   if (storeError === undefined) return undefined;
+  if (notReadyReason === 'LedgerInUse') return storeError;
   if (now !== HOME) {
     const replace =
       spec.ordering === 'Gapless' ? 'point its Secret to a new database' : 'set spec.store to another store';
@@ -100,6 +101,11 @@ export function ready(counter: SequenceCounter, model: Model): ConditionInput {
   }
   const outage = storeOutage(counter, model);
   if (outage !== undefined) return no('StoreUnavailable', truncateMessage(outage));
+  if (model.notReadyReason === 'AwaitingLedger') {
+    const message =
+      'The store has a ledger with this name. Waiting about ten seconds to verify that no other SequenceCounter is using it.';
+    return no('LedgerPending', message);
+  }
   if (!rollout.complete) {
     return no(
       'Progressing',

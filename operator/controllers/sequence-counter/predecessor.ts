@@ -1,5 +1,5 @@
 import { SequenceCounter } from '@sluice/api';
-import { bookRequests, ledgerKeys, ledgerName, originKeys } from '@sluice/contract';
+import { ACCEPT_DATA_LOSS_KEY, ledgerKeys, ledgerName, originKeys } from '@sluice/contract';
 import { assertNewest, keyOf, Lease, type ReconcileContext } from '@sluice/runtime';
 import type { Issuer } from '../framework/remember-issued.ts';
 import { isBound, isUnverified, retainedLedger } from './binding.ts';
@@ -45,7 +45,7 @@ function finalFacts(observed: Observed): Record<string, string> {
 /** Returns the change that must precede the first start of a counter whose predecessor has left no usable ledger. */
 export function predecessorChange(observed: Observed): PredecessorChange | undefined {
   const { counter, ledger, predecessor } = observed;
-  const accepted = bookRequests.read(counter).acceptDataLoss;
+  const accepted = counter.metadata.annotations?.[ACCEPT_DATA_LOSS_KEY];
   if (ledger !== undefined) {
     const incident = incidentOf(observed);
     return incident !== undefined && incident === accepted ? { kind: 'DiscardLedger', lease: ledger } : undefined;

@@ -1,8 +1,8 @@
 import type { SequenceCounter } from '@sluice/api';
-import { HOME, ledgerName } from '@sluice/contract';
+import { HOME, ledgerName, originKeys } from '@sluice/contract';
 import { isOwn, type Lease, type StatefulSet } from '@sluice/runtime';
 import { truncateMessage } from '../sanitize-text.ts';
-import { isUnverified } from './binding.ts';
+import { isUnverified, UNVERIFIED } from './binding.ts';
 import { highWaterIn, type Ledger, numberIn, readLedger, witnessedMarks } from './ledger.ts';
 import { ADVANCE_KEY } from './names.ts';
 import { originOf, statusLedgerUid } from './origin.ts';
@@ -64,7 +64,11 @@ function compareLedger(evidence: Evidence): Regression | undefined {
     };
   }
   if (isUnverified(counter, lease)) {
-    const message = `The ledger ${lease.metadata.name} was restored from a backup or cannot be verified, so it may be behind numbers that were issued.`;
+    const cause =
+      lease.metadata.annotations?.[originKeys.ledgerUid] === UNVERIFIED
+        ? 'was left by an earlier SequenceCounter that was deleted with its namespace or while it was stopped'
+        : 'was restored from a backup or cannot be verified';
+    const message = `The ledger ${lease.metadata.name} ${cause}, so it may be behind numbers that were issued.`;
     return { reason: 'LedgerUnverified', message, stopsPods: true };
   }
   const epoch = numberIn(counter.status?.epoch) ?? 0n;

@@ -1,3 +1,4 @@
+import type { NotReadyReason } from '@sluice/contract';
 import type { Clock } from '@sluice/runtime/clock';
 import { CLOSED_FORMAT, type LedgerRecord } from '../core/record.ts';
 import type { ExternalLedgerStore } from './ledger.ts';
@@ -42,14 +43,17 @@ const RENEW_MS = 1_500;
 export class LedgerUse {
   private readonly clock: Clock;
   private readonly store: ExternalLedgerStore;
+  private readonly onMissing: () => void;
   /** The user for which this process has last held the ledger. */
   private heldFor: string | undefined;
   private watch: Watch | undefined;
   private renewal = { nonce: '', seenAt: Number.NEGATIVE_INFINITY };
 
-  constructor(clock: Clock, store: ExternalLedgerStore) {
+  /** `onMissing` is called whenever the store has no record, which it may have lost. */
+  constructor(clock: Clock, store: ExternalLedgerStore, onMissing: () => void) {
     this.clock = clock;
     this.store = store;
+    this.onMissing = onMissing;
   }
 
   /** Why this process must not use the ledger, as of the last call of `hold`. */
@@ -60,6 +64,12 @@ export class LedgerUse {
       : `Waiting ${SILENCE_MS / 1_000} seconds to verify that no other SequenceCounter is using this ledger.`;
   }
 
+  /** The `obstacle` for the operator. It is undefined if the store has stopped responding, which is then the cause. */
+  get notReadyReason(): NotReadyReason | undefined {
+    if (this.watch === undefined || this.clock.monotonic() - this.watch.seenAt > MAX_GAP_MS) return undefined;
+    return this.watch.wasRunning ? 'LedgerInUse' : 'AwaitingLedger';
+  }
+
   isHeldFor(user: string): boolean {
     return this.heldFor === user && this.watch === undefined;
   }
@@ -68,6 +78,7 @@ export class LedgerUse {
   async hold(applicant: Applicant, signal: AbortSignal): Promise<string | undefined> {
     const { user, foundVersion } = applicant;
     const snapshot = await this.store.read(signal);
+    if (snapshot === undefined) this.onMissing();
     const stored = snapshot && (JSON.parse(snapshot.record.holder) as Use);
     const now = this.clock.monotonic();
     const isNew = foundVersion !== undefined;

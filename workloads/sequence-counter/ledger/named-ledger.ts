@@ -1,4 +1,4 @@
-import { STORE_KEY_PATTERN } from '@sluice/contract';
+import { type NotReadyReason, STORE_KEY_PATTERN } from '@sluice/contract';
 import type { Clock } from '@sluice/runtime/clock';
 import { deadlineSignal, unlessAborted } from '@sluice/runtime/kube';
 import type { Logger } from '@sluice/runtime/telemetry';
@@ -73,6 +73,11 @@ export class NamedLedger {
     return this.current.key;
   }
 
+  /** Why this counter may not use the ledger, although its store works. */
+  get notReadyReason(): NotReadyReason | undefined {
+    return this.isOutdated ? 'AwaitingLedger' : this.use?.record.notReadyReason;
+  }
+
   /** Rejects unless this counter may use the ledger with the current `key`. */
   async checkUse(): Promise<void> {
     this.usableStore();
@@ -88,10 +93,10 @@ export class NamedLedger {
     await this.checkName(home, signal);
   }
 
-  /** Renews the use of the ledger while the API server is unavailable. */
+  /** Calls `tend` with the last known Lease while the API server is unavailable. */
   async renewUse(signal: AbortSignal): Promise<void> {
     const { admitted: home, use } = this;
-    if (home?.record.successor !== undefined && use?.record.isHeldFor(home.id)) await this.hold(use.key, home, signal);
+    if (home?.record.successor !== undefined && use?.record.isHeldFor(home.id)) await this.tend(home, signal);
   }
 
   private async checkName(home: HomeSnapshot, signal: AbortSignal): Promise<void> {
@@ -178,7 +183,11 @@ export class NamedLedger {
   private useOf(key: string): LedgerUse {
     if (this.use?.key !== key) {
       void this.use?.record.close();
-      this.use = { key, record: new LedgerUse(this.options.clock, this.options.open(USE_PREFIX + key)) };
+      // A store that has lost the renewals may have lost the name too, which another cluster would then take.
+      const forgetName = (): void => {
+        this.recordedFor = undefined;
+      };
+      this.use = { key, record: new LedgerUse(this.options.clock, this.options.open(USE_PREFIX + key), forgetName) };
     }
     return this.use.record;
   }
@@ -247,7 +256,7 @@ export class NamedLedger {
     this.current = { key, store: this.options.open(key) };
   }
 
-  /** A store that has lost the name has also lost the ledger or its writes, and both end with a new epoch. */
+  /** A restore that keeps the renewals but not the name also loses writes of the ledger, which ends with a new epoch. */
   private stateOf(home: HomeSnapshot): string {
     const { id, record } = home;
     return JSON.stringify([id, this.keyOf(home), record.successor, record.successor && String(record.epoch)]);

@@ -4,6 +4,7 @@ import { deadlineSignal, unlessAborted } from '@sluice/runtime/kube';
 import type { AllocatorView } from '../core/allocator.ts';
 import { ExternalStoreError } from './ledger.ts';
 import type { MovableLedger } from './movable-ledger.ts';
+import type { NamedLedger } from './named-ledger.ts';
 import type { ReplicaReport, Witness } from './witness.ts';
 
 export interface ReportLoopOptions {
@@ -11,6 +12,7 @@ export interface ReportLoopOptions {
   readonly random: Random;
   /** Absent if the replica has no external store. */
   readonly ledger: MovableLedger | undefined;
+  readonly named?: Pick<NamedLedger, 'notReadyReason'> | undefined;
   readonly witness: Pick<Witness, 'report' | 'write'>;
   readonly source: {
     view(): AllocatorView;
@@ -29,13 +31,14 @@ const FAILURES_BEFORE_REPORT = 3;
  * numbers. Never rejects.
  */
 export async function runReportLoop(options: ReportLoopOptions, signal: AbortSignal): Promise<void> {
-  const { clock, random, ledger, witness, source } = options;
+  const { clock, random, ledger, named, witness, source } = options;
   let failures = 0;
   let isUsable = false;
   while (!signal.aborted) {
     // A store that is full or read-only fails only the writes of the source.
     const error = ledger && ((await tend(clock, ledger, signal)) ?? source.storeError);
-    failures = error === undefined ? 0 : failures + 1;
+    const obstacle = named?.notReadyReason;
+    failures = error === undefined || obstacle === 'AwaitingLedger' ? 0 : failures + 1;
     const shouldReport = failures >= FAILURES_BEFORE_REPORT;
     isUsable = failures === 0 || (isUsable && !shouldReport);
     const { refusalReason, seenMarks } = source.view();
@@ -46,7 +49,7 @@ export async function runReportLoop(options: ReportLoopOptions, signal: AbortSig
       ledger: ledger && refusalReason,
       store: shouldReport ? error : undefined,
       usable: isUsable ? ledger?.place : undefined,
-      notReady: notReadyReason(source),
+      notReady: obstacle ?? notReadyReason(source),
     };
     await witness.report(report, signal);
     // Add jitter so that the replicas do not all run at the same time.

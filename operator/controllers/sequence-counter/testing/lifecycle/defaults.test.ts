@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { ANONYMOUS } from '../../../../../workloads/sequence-counter/gapless/register.ts';
 import { counterFor } from '../../../../../workloads/sequence-counter/gateway/access.ts';
+import { emptyBackup } from './database.ts';
 import { invoices, type Scenario, startScenario, tenants } from './scenario.ts';
 
 const defaults = { ordering: 'Strict', store: 'lease' } as const;
@@ -171,6 +172,16 @@ describe('a staging cluster has the namespace, name and database of production',
       expect(staging.world.condition('Ready')?.status).toBe('False');
     },
   );
+
+  it('it does not start in a store that was emptied while production still serves its blocks', async () => {
+    const production = await startScenario({ ordering: 'Unique', replicas: 1 });
+    production.restore(production.world.database('postgres'), emptyBackup);
+    await production.wait(3);
+    const staging = await production.startStaging();
+    staging.startTraffic(1);
+    await production.wait(20);
+    expect(staging.clients.responses).toEqual([]);
+  });
 });
 
 describe('the store fails over while the API server is unavailable', () => {
@@ -192,4 +203,23 @@ describe('the store fails over while the API server is unavailable', () => {
     await world.complete(clients.send(clients.newRequest({ counter: invoices.name }, 500)));
     expect(scenario.findViolation()).toBeUndefined();
   });
+});
+
+it.each([1, 2, 3])('a replica that connects while the lone holder stops loses no number (seed %i)', async (seed) => {
+  const scenario = await startScenario(defaults, seed);
+  const { world, clients } = scenario;
+  const holder = world.kubelet.replicas.find(({ name }) =>
+    name.startsWith(world.counter?.status?.holder?.split('/')[0] ?? ''),
+  );
+  world.kubelet.replicas.find((replica) => replica !== holder)?.kill();
+  while (world.kubelet.replicas.length < 2) await world.clock.advance(1);
+  void holder?.stop();
+  await scenario.wait(0.45);
+  for (let sent = 0; sent < 200; sent++) {
+    void clients.send(clients.newRequest({ counter: invoices.name }));
+    await world.clock.advance(0.3);
+  }
+  await scenario.wait(5);
+  const numbers = clients.responses.map(({ numbers }) => Number(numbers[0]));
+  expect(numbers.sort((a, b) => a - b)).toEqual(Array.from({ length: 200 }, (_, index) => index + 1));
 });

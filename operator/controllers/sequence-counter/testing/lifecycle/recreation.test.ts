@@ -33,11 +33,29 @@ describe('a counter issues 1 to 3, its namespace is deleted, and the same manife
     expect(await scenario.take(1)).toEqual([4]);
   });
 
+  it.each(['Gapless', 'Strict'] as const)(
+    '%s: the wait for its ledger is not reported as an outage',
+    async (ordering) => {
+      const scenario = await startScenario({ ordering });
+      await scenario.kubectl.replaceCluster();
+      await scenario.kubectl.apply();
+      const reasons = new Set<string | undefined>();
+      for (let second = 0; second < 25; second++) {
+        await scenario.wait(1);
+        reasons.add(scenario.world.condition('Ready')?.reason).add(scenario.world.condition('LedgerPlaced')?.reason);
+      }
+      expect([...reasons]).toEqual(expect.arrayContaining(['LedgerPending', 'AllReplicasReady']));
+      expect([...reasons].filter((reason) => reason?.startsWith('Store'))).toEqual([]);
+    },
+  );
+
   it('the default store: it stops until it is advanced', async () => {
     const scenario = await startScenario({ ordering: 'Strict', store: 'lease' });
     expect(await scenario.take(3)).toEqual([1, 2, 3]);
     await scenario.kubectl.recreateNamespace();
     await scenario.kubectl.apply();
+    await scenario.wait(2);
+    expect(scenario.world.condition('Ready')?.message).toContain('deleted with its namespace');
     await scenario.user.recover();
     expect(scenario.user.remedies).toEqual(['advance']);
     expect(scenario.findViolation()).toBeUndefined();
