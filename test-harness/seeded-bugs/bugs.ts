@@ -121,7 +121,7 @@ export const seededBugs: readonly SeededBug[] = [
     name: 'pods of an aborted canary are deleted while the Gateway still routes to them',
     guarantee: 'rollouts',
     file: 'operator/controllers/app-deployment/rollout/revision-sizes.ts',
-    edits: [['nowMs < routedUntilMs', 'nowMs < 0']],
+    edits: [['nowMs < untilMs', 'nowMs < 0']],
     caughtBy: {
       file: 'operator/controllers/app-deployment/traffic/traffic-split.test.ts',
       test: 'a Gateway routes the exact weight to the new revision, and an abort needs no new pods',

@@ -23,21 +23,15 @@ import { isHidden, type PatchPod, podState, revisionOfPod } from './pods.ts';
 import { portsKnownMs, wantedChildren } from './resources/desired.ts';
 import { deletion, ownPods, surplusChildren } from './resources/obsolete.ts';
 import { unsupportedRevisionStatus } from './revisions/unsupported-revision.ts';
+import { type Allocation, allocate } from './rollout/allocation.ts';
 import { outdatedPodMarks, podsToRestart } from './rollout/pod-restart.ts';
-import {
-  isRolledBack,
-  nextAvailableMs,
-  nextDeadlineStart,
-  type Progress,
-  progressOf,
-  stallAtMs,
-} from './rollout/progress.ts';
-import { sizesOf } from './rollout/revision-sizes.ts';
+import { isRolledBack, nextAvailableMs, nextDeadlineStart, type Progress, progressOf } from './rollout/progress.ts';
+import { stallAtMs } from './rollout/progress-deadline.ts';
 import { withRecoveredAbort } from './rollout/rollback.ts';
 import { updatedRollout } from './rollout/rollout-status.ts';
+import { hidesNewPods, isHeld, rollbackTargetOf } from './rollout/state.ts';
 import { statusOf } from './status.ts';
 import { isSwapping } from './traffic/service-ports.ts';
-import { trafficOf } from './traffic/traffic.ts';
 
 /**
  * Removes the finalizer from terminated pods, after a status that includes their connection counts has been written.
@@ -75,24 +69,21 @@ export function plan(given: Observed, nowMs: number, rejection?: Rejection): App
   const unsupported = unsupportedRevisionStatus(observed, nowMs);
   if (unsupported !== undefined) return { ...emptyPlan, status: unsupported, finalizer: true };
   const model = assess(observed, nowMs, rejection);
-  if (app.metadata.deletionTimestamp !== undefined) return finalize(observed, model, nowMs);
-  const { hash, retirement } = model;
-  const sizes = sizesOf(observed, model, nowMs);
-  const traffic = trafficOf(observed, model, sizes);
+  const { state, hash, retirement } = model;
+  const allocation = allocate(observed, model, nowMs);
+  if (state.kind === 'deleting') return finalize(observed, model, allocation, nowMs);
+  const { sizes, traffic } = allocation;
   const planned = sizes.get(hash) ?? 0;
-  const isAccepted = model.rejection === undefined;
-  const progressInput = { ...model, observed, isAccepted, planned, nowMs };
+  const progressInput = { ...model, observed, planned, nowMs };
   const progress = progressOf(progressInput);
   const deadlineStartTime = nextDeadlineStart(progressInput);
   const isOver = progress.kind === 'complete' || isRolledBack(progressInput);
   const statusFields = {
-    ...model.stepState.statusFields,
+    ...model.position,
     ...gateStatusFields(observed, model, isOver),
     ...(deadlineStartTime !== undefined && { deadlineStartTime }),
   };
   const rollout = updatedRollout(model.rollout, statusFields, isOver, retirement, nowMs);
-  const currentRevision =
-    isAccepted && !app.spec.paused ? hash : (model.returnsTo?.revision ?? app.status?.currentRevision);
   const idle = idleStateOf(app, observed.activityResult, nowMs);
   const status = statusOf({
     ...model,
@@ -100,7 +91,7 @@ export function plan(given: Observed, nowMs: number, rejection?: Rejection): App
     fleetRelease: observed.fleetRelease,
     nowMs,
     rollout,
-    currentRevision,
+    currentRevision: currentRevisionOf(observed, model),
     progress,
     traffic,
     drainLimited: drainLimited(observed.pods),
@@ -117,7 +108,7 @@ export function plan(given: Observed, nowMs: number, rejection?: Rejection): App
       ...ownPods(observed, [...retirement.delete, ...podsToRestart(observed, model, sizes, nowMs)]),
       ...surplusChildren(observed, model),
       ...obsoleteJobs(observed, model),
-      ...(model.isHeld ? [] : [...obsoleteSnapshots(observed), ...obsoleteReloadTarget(observed)]),
+      ...(isHeld(state) ? [] : [...obsoleteSnapshots(observed), ...obsoleteReloadTarget(observed)]),
     ],
     status,
     finalizer: true,
@@ -136,17 +127,26 @@ export function plan(given: Observed, nowMs: number, rejection?: Rejection): App
       ...gatePodUpdates(observed),
       ...outdatedPodMarks(observed, model, sizes, nowMs),
     ],
-    ...nextRequeue(observed, model, progress, nowMs, [idle.recheckMs, ...configDelays(observed, status, nowMs)]),
+    ...nextRequeue(observed, model, allocation, progress, nowMs, [
+      idle.recheckMs,
+      ...configDelays(observed, status, nowMs),
+    ]),
   };
 }
 
+/** Returns the revision whose rollout is in effect. A suspended spec changes it only by returning to an earlier one. */
+function currentRevisionOf({ app }: Observed, { hash, rejection, state, position }: Model): string | undefined {
+  if (rejection === undefined && !app.spec.paused) return hash;
+  const isReturning = state.kind === 'rollingBack' && position.aborted === undefined;
+  return isReturning ? state.target.revision : app.status?.currentRevision;
+}
+
 /** Returns the effect that admits traffic to the gated pods of the revision that should serve, if the rollout allows it. */
-function admitted({ pods }: Observed, { hash, isHeld, stepState, limits }: Model, nowMs: number): AdmitClients[] {
-  const { rollbackTarget, step } = stepState;
-  if (rollbackTarget === undefined && (isHeld || step?.isHidden === true)) return [];
+function admitted({ pods }: Observed, { hash, state, limits }: Model, nowMs: number): AdmitClients[] {
+  if (state.kind === 'suspended' || hidesNewPods(state)) return [];
   // A rollout has no steps at zero replicas, which does not mean that they have passed.
   if (limits.desired === 0) return [];
-  const revision = rollbackTarget?.revision ?? hash;
+  const revision = rollbackTargetOf(state)?.revision ?? hash;
   const waiting = pods.filter(
     (pod) => revisionOfPod(pod) === revision && podState(pod, nowMs) === 'live' && isHidden(pod),
   );
@@ -166,7 +166,8 @@ function released({ release }: Retirement): ReleasePods[] {
 
 function nextRequeue(
   observed: Observed,
-  { retirement, current, stepState, routedUntilMs, restoringUntilMs, exposure }: Model,
+  { retirement, current, state, exposure }: Model,
+  { recheckAtMs }: Allocation,
   progress: Progress,
   nowMs: number,
   delaysMs: readonly (number | undefined)[] = [],
@@ -178,8 +179,11 @@ function nextRequeue(
   const stallMs = progress.kind === 'rolling' ? stallAtMs(observed, current, nowMs) : undefined;
   const moments = [
     ...[...delaysMs, pollMs, exposureRequeueMs(exposure)].map((ms) => (ms === undefined ? undefined : nowMs + ms)),
-    ...[routedUntilMs, stallMs].filter((atMs) => atMs !== undefined && atMs > nowMs),
-    ...[stepState.wakeAtMs, retirement.wakeAtMs, restoringUntilMs, nextAvailableMs(observed, nowMs)],
+    ...recheckAtMs,
+    stallMs !== undefined && stallMs > nowMs ? stallMs : undefined,
+    state.kind === 'stepping' ? state.wakeAtMs : undefined,
+    retirement.wakeAtMs,
+    nextAvailableMs(observed, nowMs),
     isSwapping(ports) ? portsKnownMs(observed.app) : undefined,
   ];
   const nextMs = Math.min(...moments.filter((atMs) => atMs !== undefined));
@@ -187,14 +191,12 @@ function nextRequeue(
 }
 
 /** Plans the deletion of the app. Its pods drain first, and its Services remain until then to keep their endpoints. */
-function finalize(observed: Observed, model: Model, nowMs: number): AppPlan {
+function finalize(observed: Observed, model: Model, allocation: Allocation, nowMs: number): AppPlan {
   const { app, pods, replicaSets, autoscalers } = observed;
   const gone = pods.length === 0 && replicaSets.length === 0;
   const { retirement } = model;
   const progress: Progress = { kind: 'draining' };
   const { currentRevision, lastRollout: rollout } = app.status ?? {};
-  // The route is no longer written, as with a suspended rollout.
-  const traffic = trafficOf(observed, { ...model, isHeld: true }, new Map());
   const status = statusOf({
     ...model,
     app,
@@ -203,8 +205,8 @@ function finalize(observed: Observed, model: Model, nowMs: number): AppPlan {
     rollout,
     currentRevision,
     progress,
-    traffic,
-    heldDrain: heldDrainText(observed, { ...model, isHeld: true }, nowMs),
+    traffic: allocation.traffic,
+    heldDrain: heldDrainText(observed, model, nowMs),
   });
   return {
     ...emptyPlan,
@@ -217,6 +219,6 @@ function finalize(observed: Observed, model: Model, nowMs: number): AppPlan {
     finalizer: !gone,
     events: ignoredSigtermEvents(retirement),
     after: released(retirement),
-    ...nextRequeue(observed, model, progress, nowMs),
+    ...nextRequeue(observed, model, allocation, progress, nowMs),
   };
 }

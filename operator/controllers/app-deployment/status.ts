@@ -46,7 +46,8 @@ export function statusOf(input: StatusInput): AppDeploymentStatus {
   const revisions = all.map((revision) => revisionStatus(input, revision)).filter((revision) => revision !== undefined);
   const known = revisions.flatMap(({ draining = [] }) => draining.map(({ openConnections = 0 }) => openConnections));
   const isComplete = rollout?.completionTime !== undefined && rollout.aborted === undefined && !rollout.withoutPods;
-  const stable = isComplete || input.returnsTo !== undefined ? currentRevision : input.stableHash;
+  const isReturning = input.state.kind === 'rollingBack' && input.position.aborted === undefined;
+  const stable = isComplete || isReturning ? currentRevision : input.stableHash;
   const aborted = rollout?.aborted === undefined ? undefined : currentRevision;
   const completed = completedRevisions(app.status, { stable, aborted });
   const handledRequest = requestOf(app);

@@ -4,6 +4,7 @@ import { drainStartMs, HELD_SECONDS } from '@sluice/drain';
 import type { Model } from '../assess.ts';
 import type { Observed } from '../observe.ts';
 import { hasReadyPod } from '../pods.ts';
+import { isHeld } from '../rollout/state.ts';
 import { startedWaiting } from './released-ports.ts';
 
 /** Returns the sentences about the first pod that has been held for `HELD_SECONDS`, or undefined if there is none. */
@@ -23,7 +24,7 @@ function newConnectionsText({ app, pods, live }: Observed, nowMs: number): strin
   return `No pod is ready, so new connections still reach pod ${held.metadata.name}, and each one extends its drain. To end the drain before its deadline, stop the clients.`;
 }
 
-function openConnectionsText(observed: Observed, { retirement, current, isHeld }: Model): string | undefined {
+function openConnectionsText(observed: Observed, { retirement, current, state }: Model): string | undefined {
   const { app, proxies } = observed;
   const entries = [...retirement.entries.values()].flat();
   const held = entries.find(({ clients, oldestSeconds = 0 }) => clients !== undefined && oldestSeconds >= HELD_SECONDS);
@@ -39,7 +40,7 @@ function openConnectionsText(observed: Observed, { retirement, current, isHeld }
   if (proxy !== undefined)
     sentences.push(`To close idle connections sooner, lower ${proxy.name}'s ${proxy.idleSetting}.`);
   const index = app.spec.ports.findIndex(({ containerPort }) => containerPort === first.port);
-  if (index >= 0 && !isHeld && startedWaiting(observed, current.revision, first.port)) {
+  if (index >= 0 && !isHeld(state) && startedWaiting(observed, current.revision, first.port)) {
     sentences.push(
       'A keep-alive, HTTP/2 or gRPC client may never disconnect.',
       `If the application finishes its requests and streams on SIGTERM, stop waiting with: ${requestModeCommand(app, index)}`,

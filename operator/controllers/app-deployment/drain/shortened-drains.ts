@@ -19,11 +19,10 @@ const NO_LIMIT = Number.POSITIVE_INFINITY;
  * Returns the effects that end drains early: to move clients off an aborted revision, and to leave an app its part of a
  * short grace period. Kubernetes cannot shorten a running preStop hook, so the agents are told directly.
  */
-export function shortenedDrains({ app, pods, live }: Observed, { all, last, stepState }: Model): ShortenDrains[] {
-  const { rollbackTarget, statusFields } = stepState;
-  const isAborting = rollbackTarget !== undefined && statusFields.aborted !== undefined;
+export function shortenedDrains({ app, pods, live }: Observed, { all, last, state, position }: Model): ShortenDrains[] {
+  const isAborting = state.kind === 'rollingBack' && position.aborted !== undefined;
   const aborted = all.filter((one) => {
-    const isAbortedNow = isAborting && one !== rollbackTarget && (one === last || one.hasSpecCode);
+    const isAbortedNow = isAborting && one !== state.target && (one === last || one.hasSpecCode);
     return isAbortedNow || recordedAbort(one.replicaSet) !== undefined;
   });
   const { abortDeadlineSeconds = ABORT_DEADLINE_SECONDS } = app.spec.drain;

@@ -7,7 +7,7 @@ import type { Model } from '../assess.ts';
 import type { Observed } from '../observe.ts';
 import { deletion } from '../resources/obsolete.ts';
 import type { Revision } from '../revisions/revisions.ts';
-import type { Rollout } from '../rollout/current-step.ts';
+import { isHeld, type Rollout } from '../rollout/state.ts';
 import { awaitsGates } from './before-pods.ts';
 import { gateJob } from './gate-job.ts';
 import { blockingRun, hasBegun, isMigrationJob, phaseOf, refreshed, runsOf, wasDisrupted } from './gate-runs.ts';
@@ -17,22 +17,23 @@ import { blockingRun, hasBegun, isMigrationJob, phaseOf, refreshed, runsOf, wasD
  * gate, and keeps none if it has failed one and serves no client.
  */
 export function podLimit(
-  { current, last, incumbent, beforePods, stepState, isHeld }: Model,
+  { current, last, incumbent, rollout, beforePods, state, position, gateRuns }: Model,
   revision: Revision,
 ): number | undefined {
   if (revision === incumbent) return undefined;
-  if (stepState.statusFields.aborted?.reason === 'GateFailed' && revision === last && revision.ready === 0) return 0;
-  const awaits = revision === current && !isHeld ? blockingRun(beforePods) !== undefined : awaitsGates(revision);
+  const hasFailedGate = [...(rollout?.gates ?? []), ...beforePods, ...gateRuns].some(({ phase }) => phase === 'Failed');
+  if (position.aborted !== undefined && hasFailedGate && revision === last && revision.ready === 0) return 0;
+  const awaits = revision === current && !isHeld(state) ? blockingRun(beforePods) !== undefined : awaitsGates(revision);
   return awaits ? revision.requested : undefined;
 }
 
 /** Returns the Job of the gate that is due. The status must have the rollout first, because the Job refers to its start time. */
-export function dueJobs(observed: Observed, { hash, current, rollout, stepState, isHeld }: Model): PlannedApply[] {
-  const run = blockingRun(stepState.gateRuns);
+export function dueJobs(observed: Observed, { hash, current, rollout, state, gateRuns }: Model): PlannedApply[] {
+  const run = blockingRun(gateRuns);
   const { currentRevision, lastRollout } = observed.app.status ?? {};
   const isStored =
     currentRevision === hash && rollout?.startTime === lastRollout?.startTime && lastRollout?.aborted === undefined;
-  if (run?.phase !== 'Pending' || run.blocker !== undefined || isHeld) return [];
+  if (run?.phase !== 'Pending' || run.blocker !== undefined || isHeld(state)) return [];
   if (!isStored || rollout === undefined || current.replicaSet === undefined) return [];
   return [gateJob(observed, { gate: run.gate, job: run.job, revision: hash, rolloutStart: rollout.startTime })];
 }
@@ -42,12 +43,12 @@ export function dueJobs(observed: Observed, { hash, current, rollout, stepState,
  * attempt that has the name of the due one.
  */
 export function obsoleteJobs(observed: Observed, model: Model): PlannedDelete[] {
-  const { all, stepState, isHeld } = model;
-  const run = blockingRun(stepState.gateRuns);
+  const { all, state, gateRuns } = model;
+  const run = blockingRun(gateRuns);
   const isExpired = ({ metadata }: Job): boolean =>
     !all.some(({ revision }) => revision === metadata.labels?.[REVISION_LABEL]);
   const isReplaced = ({ metadata }: Job): boolean => run?.phase === 'Pending' && run.job === metadata.name;
-  const finished = isHeld ? [] : observed.jobs.filter((job) => phaseOf(job) !== 'Running');
+  const finished = isHeld(state) ? [] : observed.jobs.filter((job) => phaseOf(job) !== 'Running');
   const obsolete = finished.filter((job) => isExpired(job) || isReplaced(job));
   // A gate that the status shows as running would fail if its Job were missing, so the status must drop it first.
   const { gates = [], completionTime } = observed.app.status?.lastRollout ?? {};
@@ -58,12 +59,11 @@ export function obsoleteJobs(observed: Observed, model: Model): PlannedDelete[] 
 }
 
 /** A migration that has begun is never abandoned, because interrupting it could leave it half done. */
-function abandonedJobs(observed: Observed, { hash, rollout, stepState, beforePods, isHeld }: Model): Job[] {
-  const { step, statusFields, rollbackTarget } = stepState;
-  const isCanceled = statusFields.aborted !== undefined || rollbackTarget !== undefined;
+function abandonedJobs(observed: Observed, { hash, rollout, state, position, beforePods }: Model): Job[] {
+  const isCanceled = position.aborted !== undefined || state.kind === 'rollingBack';
   // A suspended rollout still needs its gates when it continues.
-  if (isHeld && !isCanceled) return [];
-  const ofStep = step === undefined ? [] : runsOf(observed, hash, rollout, step.gates, step.hash);
+  if (isHeld(state) && !isCanceled) return [];
+  const ofStep = state.kind === 'stepping' ? runsOf(observed, hash, rollout, state.step.gates, state.step.hash) : [];
   const awaited = isCanceled ? [] : [...beforePods, ...ofStep].filter(({ phase }) => phase === 'Running');
   return observed.jobs.filter((job) => {
     if (phaseOf(job) !== 'Running' || awaited.some((run) => run.job === job.metadata.name)) return false;
@@ -73,18 +73,17 @@ function abandonedJobs(observed: Observed, { hash, rollout, stepState, beforePod
 
 /** Returns the next `lastRollout.gates`. It omits disrupted runs, and those that the rollout has stopped waiting for. */
 export function gateStatusFields(observed: Observed, model: Model, isOver: boolean): Pick<Rollout, 'gates'> {
-  const { rollout, beforePods, stepState } = model;
+  const { rollout, beforePods, gateRuns, position } = model;
   const abandoned = abandonedJobs(observed, model).map(({ metadata }) => metadata.name);
   const disrupted = observed.jobs.filter(wasDisrupted).map(({ metadata }) => metadata.name);
   const recorded = (rollout?.gates ?? [])
     .filter(({ job, phase }) => phase !== 'Running' || !disrupted.includes(job))
     .map((one) => refreshed(observed, one));
-  const runs = [...recorded, ...beforePods, ...stepState.gateRuns].filter(
-    (run): run is GateStatus => run.phase !== 'Pending',
-  );
+  const runs = [...recorded, ...beforePods, ...gateRuns].filter((run): run is GateStatus => run.phase !== 'Pending');
   const gates = [...new Map(runs.map((run) => [run.name, run])).values()].filter(({ name, job, phase }) => {
     const isDropped = phase === 'Running' && (isOver || abandoned.includes(job));
-    return !isDropped && observed.app.spec.gates?.some((gate) => gate.name === name);
+    const causedAbort = phase === 'Failed' && position.aborted !== undefined;
+    return causedAbort || (!isDropped && observed.app.spec.gates?.some((gate) => gate.name === name));
   });
   return gates.length === 0 ? {} : { gates };
 }

@@ -24,6 +24,7 @@ import { podState, revisionOfPod } from '../pods.ts';
 import { hasPodsWithPorts, isOrphan, isServed, type Revision } from '../revisions/revisions.ts';
 import { takeoverRecord } from '../revisions/takeover-record.ts';
 import { abortRecord } from '../rollout/rollback.ts';
+import { hidesNewPods, isHeld, rollbackTargetOf } from '../rollout/state.ts';
 import { SPREAD_SECONDS } from '../rollout/steps.ts';
 import { podTemplate } from '../template/pod-template.ts';
 import { narrowed } from '../traffic/cutover.ts';
@@ -86,7 +87,7 @@ export function wantedChildren(
 
 function sizedCurrent(
   observed: Observed,
-  { hash, current: { replicaSet }, all, others, stepState, beforePods }: Model,
+  { hash, current: { replicaSet }, all, others, state, position, beforePods }: Model,
   size: number,
   takeover: Readonly<Record<string, string>> | undefined,
 ): PlannedApply {
@@ -96,14 +97,13 @@ function sizedCurrent(
   // While other revisions have pods, a new pod must run for `minReadySeconds` before it receives traffic. Pods that are
   // replaced after the rollout have no such delay.
   const readinessDelaySeconds = others.some(({ live }) => live > 0) ? app.spec.minReadySeconds : 0;
-  const isHidden = stepState.step?.isHidden === true;
+  const isHidden = hidesNewPods(state);
   const template = podTemplate(app.metadata.name, hash, config.spec, image, {
     ...platform,
     readinessDelaySeconds,
     isHidden,
   });
   const snapshots = Object.fromEntries(config.sources.map(({ source, snapshot }) => [source.metadata.name, snapshot]));
-  const { rollbackTarget, statusFields } = stepState;
   const migrated = migrationRecords(app, all, beforePods);
   const { fleetRelease } = observed;
   const earlierTakeover = replicaSet?.metadata.annotations?.[TAKEOVER_ANNOTATION];
@@ -113,8 +113,8 @@ function sizedCurrent(
     ...(fleetRelease !== undefined && { [FLEET_RELEASE_ANNOTATION]: canonicalJson(fleetRelease.replaces) }),
     ...(blockingRun(beforePods) !== undefined && { [AWAITS_GATES_ANNOTATION]: 'true' }),
     ...(migrated.length > 0 && { [MIGRATED_ANNOTATION]: migrated.join() }),
-    ...(statusFields.aborted &&
-      rollbackTarget && { [ABORTED_ANNOTATION]: abortRecord(statusFields.aborted, rollbackTarget.revision) }),
+    ...(position.aborted &&
+      state.kind === 'rollingBack' && { [ABORTED_ANNOTATION]: abortRecord(position.aborted, state.target.revision) }),
   };
   return currentReplicaSet(app, { revision: hash, digests, marks, snapshots }, template, size, replicaSet);
 }
@@ -129,7 +129,7 @@ function sharedObjects(
   exclusive: string | undefined,
   nowMs: number,
 ): PlannedApply[] {
-  const { inForce, all, limits, awaitsAdoption, stepState, withdrawal } = model;
+  const { inForce, all, limits, awaitsAdoption, state, position, withdrawal } = model;
   const { shared, ports: wantedPorts, revision } = inForce;
   const selector = narrowed(podSelector(app.metadata.name), exclusive);
   const list: PlannedApply[] = [];
@@ -156,8 +156,8 @@ function sharedObjects(
   if (shared === undefined) return list;
   const { disruption, autoscaling } = shared;
   // While a Gateway splits the traffic, both revisions need all of their pods, which together exceed `spec.replicas`.
-  const { step, statusFields } = stepState;
-  const isSplitting = step?.weight !== undefined && statusFields.stepTime !== undefined;
+  const step = state.kind === 'stepping' || state.kind === 'suspended' ? state.step : undefined;
+  const isSplitting = step?.weight !== undefined && position.stepTime !== undefined;
   const extra = isSplitting ? step.pods + step.kept - limits.desired : 0;
   if (disruption.enabled) list.push(disruptionBudget(app, disruption, { desired: limits.desired, extra }, selector));
   const measured = pods.filter((pod) => podState(pod, nowMs) === 'live' && pod.status?.phase === 'Running');
@@ -182,9 +182,9 @@ function isAnnotatedForAdoption({ kind, metadata }: AppDeployment, service: Serv
  * Builds the Service of each revision. An existing Service is applied only to the object that was observed together
  * with the revisions, so a Service that has since been deleted with its revision is not recreated.
  */
-function revisionServices(observed: Observed, { inForce, all, last, stepState, withdrawal }: Model): PlannedApply[] {
+function revisionServices(observed: Observed, { inForce, all, last, state, withdrawal }: Model): PlannedApply[] {
   const { app, services } = observed;
-  const previewed = stepState.step?.isHidden === true ? (inForce.hash ?? last?.revision) : undefined;
+  const previewed = hidesNewPods(state) ? (inForce.hash ?? last?.revision) : undefined;
   return all.flatMap((one) => {
     const isCurrent = one.revision === inForce.hash;
     const ports = isCurrent ? appPorts(app.spec.ports) : one.ports;
@@ -201,15 +201,15 @@ function revisionServices(observed: Observed, { inForce, all, last, stepState, w
 }
 
 /** Builds the Service that `blueGreen.previewService` names. It is left unchanged while the rollout is suspended. */
-function previewServices(observed: Observed, { isHeld, current, stepState }: Model): PlannedApply[] {
+function previewServices(observed: Observed, { state, current }: Model): PlannedApply[] {
   const { app, services } = observed;
   const name = app.spec.strategy.blueGreen?.previewService;
-  if (name === undefined || isHeld) return [];
-  const { rollbackTarget, step } = stepState;
+  if (name === undefined || isHeld(state)) return [];
+  const rollbackTarget = rollbackTargetOf(state);
   const ports = rollbackTarget?.ports ?? appPorts(app.spec.ports);
   if (ports.length === 0) return [];
   const selector = revisionSelector(app.metadata.name, (rollbackTarget ?? current).revision);
-  const planned = previewService(app, name, selector, ports, step?.isHidden === true);
+  const planned = previewService(app, name, selector, ports, hidesNewPods(state));
   return [{ ...planned, observed: services.find(({ metadata }) => metadata.name === name) }];
 }
 
@@ -227,10 +227,10 @@ function resized(
 }
 
 /** Builds the app's Ingress or HTTPRoute. */
-function routeObjects(observed: Observed, { exposure, isHeld, current }: Model, traffic: Traffic): PlannedApply[] {
+function routeObjects(observed: Observed, { exposure, state, current }: Model, traffic: Traffic): PlannedApply[] {
   const { app } = observed;
   const { expose } = exposure;
-  if (isHeld) return traffic.isRouteKept ? [] : redirectedRoute(observed, traffic.backends);
+  if (isHeld(state)) return traffic.isRouteKept ? [] : redirectedRoute(observed, traffic.backends);
   if (expose === undefined) return [];
   const match = app.spec.strategy.canary?.match;
   const preview = match && traffic.preview && { match, to: traffic.preview };

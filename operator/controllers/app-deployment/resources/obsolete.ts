@@ -12,6 +12,7 @@ import type { Model } from '../assess.ts';
 import { PREVIEW_LABEL, revisionName } from '../names.ts';
 import type { Observed } from '../observe.ts';
 import { hasPodsWithPorts, isOrphan, isServed, type Revision } from '../revisions/revisions.ts';
+import { isHeld } from '../rollout/state.ts';
 
 /**
  * Returns the child objects that are no longer needed. Objects that all revisions share are kept if the last accepted
@@ -19,19 +20,19 @@ import { hasPodsWithPorts, isOrphan, isServed, type Revision } from '../revision
  */
 export function surplusChildren(
   observed: Observed,
-  { hash, all, others, isHeld, inForce: { shared }, limits, exposure: { expose } }: Model,
+  { hash, all, others, stable, state, inForce: { shared }, exposure: { expose } }: Model,
 ): PlannedDelete[] {
   const { app, services, autoscalers, disruptionBudgets } = observed;
   // Until the status names another revision, the ReplicaSet of an aborted one is the record of its code.
   const aborted = app.status?.lastRollout?.aborted && app.status.currentRevision;
-  const candidates = others.filter(({ revision }) => revision !== limits.stable && revision !== aborted);
-  const expired = isHeld ? [] : history(app, candidates);
+  const candidates = others.filter(({ revision }) => revision !== stable?.revision && revision !== aborted);
+  const expired = isHeld(state) ? [] : history(app, candidates);
   const served = new Set([hash, ...all.filter(isServed).map(({ revision }) => revision)]);
   const isWorker = shared?.ports.length === 0 && !hasPodsWithPorts(all);
   const idleServices = services.filter(({ metadata: { labels, name } }) => {
     if (name === app.metadata.name) return isWorker;
     if (labels?.[PREVIEW_LABEL] !== undefined)
-      return !isHeld && (isWorker || name !== app.spec.strategy.blueGreen?.previewService);
+      return !isHeld(state) && (isWorker || name !== app.spec.strategy.blueGreen?.previewService);
     const revision = labels?.[REVISION_LABEL];
     return revision !== undefined && name === revisionName(app.metadata.name, revision) && !served.has(revision);
   });
@@ -42,7 +43,7 @@ export function surplusChildren(
     ...idleServices.map((service) => deletion(Service, service)),
     ...scalers.map((one) => deletion(HorizontalPodAutoscaler, one)),
     ...budgets.map((one) => deletion(PodDisruptionBudget, one)),
-    ...(isHeld ? [] : obsoleteRoutes(expose, observed)),
+    ...(isHeld(state) ? [] : obsoleteRoutes(expose, observed)),
   ];
 }
 

@@ -1,212 +1,118 @@
-import type { AppDeployment, AppDeploymentStatus } from '@sluice/api';
-import { ROLLOUT_ACTION_ANNOTATION, rolloutActions } from '@sluice/contract';
+/** Moves a rollout through its steps. */
+import { rolloutActions } from '@sluice/contract';
 import { rfc3339 } from '@sluice/runtime';
-import { blockingRun, failureText, type GateRun } from '../gates/gate-runs.ts';
+import { blockingRun, type GateRun, runsOf } from '../gates/gate-runs.ts';
+import type { Observed } from '../observe.ts';
+import { isInRollbackWindow } from '../revisions/history.ts';
+import { isRestartOf } from '../revisions/restart.ts';
 import type { Revision } from '../revisions/revisions.ts';
-import type { RolloutAction } from './actions.ts';
-import { type Analysis, type AnalysisResult, MEASURE_MS } from './analysis.ts';
-import { stepPosition } from './step-position.ts';
-import type { Step } from './steps.ts';
+import { isRouted } from '../traffic/observed-route.ts';
+import { pendingAction } from './actions.ts';
+import { type Analysis, type AnalysisResult, evaluateAnalysis, MEASURE_MS } from './analysis.ts';
+import type { RolloutLimits } from './replica-counts.ts';
+import type { Rollout, Standing, StepWait } from './state.ts';
+import type { StepPosition } from './step-position.ts';
+import { type Step, smokeTestSteps, stepsOf } from './steps.ts';
 
-export type Rollout = NonNullable<AppDeploymentStatus['lastRollout']>;
-type Rollback = NonNullable<AppDeployment['spec']['rollback']>;
-export type Abort = Omit<NonNullable<Rollout['aborted']>, 'time'>;
-
-/** The current position of a stepped rollout, and the inputs that can advance or abort it. */
 export interface StepInput {
+  readonly observed: Observed;
   /** The rollout from the status, or the one that starts now. Undefined before the first rollout. */
   readonly rollout: Rollout | undefined;
   readonly current: Revision;
   readonly others: readonly Revision[];
   /** The revision to roll back to. Undefined if there is none, or if the spec describes it. */
   readonly stable: Revision | undefined;
-  readonly steps: readonly Step[];
-  readonly action: RolloutAction | undefined;
-  /** Returns why the new pods have failed in `step` (undefined for no step), or undefined if they have not. */
-  readonly failureIn: (step: Step | undefined) => Abort | undefined;
-  /** Whether the Gateway already routes this percentage of requests to the new revision. */
-  readonly isRouted: (weight: number) => boolean;
-  /** Evaluates the analysis metrics that a step names. */
-  readonly analysisOf: (step: Step) => Analysis;
-  /** The runs of the gates that precede the revision's pods, and the number of pods that serve meanwhile. */
-  readonly beforePods: readonly GateRun[];
-  readonly desired: number;
-  readonly gateRunsOf: (step: Step) => readonly GateRun[];
-  readonly rollback: Rollback;
-  /** Whether the rollout is paused. While it is, only an abort changes its state. */
-  readonly isPaused: boolean;
+  readonly limits: RolloutLimits;
   readonly hasTakenOver: boolean;
   readonly nowMs: number;
 }
 
-export interface StepState {
-  /** The current step. Undefined if no step limits the number of new pods. */
-  readonly step: Step | undefined;
-  /** The percentage of Gateway requests that the new revision should receive now, if it has a ready pod. */
-  readonly weight?: number;
-  /** The revision to roll back to. Undefined if there is no rollback, or if that revision no longer exists. */
-  readonly rollbackTarget: Revision | undefined;
-  /** The fields to report in `status.lastRollout`. */
-  readonly statusFields: Pick<Rollout, 'steps' | 'stepsDone' | 'stepHashes' | 'stepTime' | 'analysis' | 'aborted'>;
-  /** The end of the step's status message, such as `is paused until …`. Undefined until the step's pods are up. */
-  readonly waitsFor: string | undefined;
-  /** The runs of the gates that are due now. */
-  readonly gateRuns: readonly GateRun[];
-  /** When the step may end automatically, in milliseconds since the epoch. */
-  readonly wakeAtMs: number | undefined;
+/** Returns the steps of the current revision's rollout, including those that it has completed. */
+export function stepsFor({ observed, current, stable, hasTakenOver, limits }: StepInput): Step[] {
+  const { app } = observed;
+  const { desired, maxSurge } = limits;
+  if (desired === 0 || isRestartOf(observed, stable) || isInRollbackWindow(app, current.revision)) return [];
+  if (stable !== undefined) {
+    const steps = stepsOf(app.spec, desired, maxSurge);
+    // Once the pods of a replaced revision are gone, no step brings them back.
+    return hasTakenOver && stable.requested === 0 ? steps.map((step) => ({ ...step, kept: 0 })) : steps;
+  }
+  // With no revision to shift traffic from, a new revision only has to pass the gates that precede its traffic.
+  const isUntested = current.ready === 0 && !hasTakenOver;
+  return isUntested ? smokeTestSteps(app.spec, desired, maxSurge) : [];
 }
 
-export const noStep: StepState = {
-  step: undefined,
-  rollbackTarget: undefined,
-  statusFields: {},
-  waitsFor: undefined,
-  gateRuns: [],
-  wakeAtMs: undefined,
-};
-
-/**
- * Computes the rollout's current step, without side effects. It advances automatically by at most one step, so that each
- * step's pods are up before the next step starts.
- */
-export function stepStateOf(input: StepInput): StepState {
-  const { beforePods, desired } = input;
-  const state = positionOf(input);
-  if (state.statusFields.aborted !== undefined || blockingRun(beforePods) === undefined) return state;
-  const step = { ...heldStep, kept: desired, isHidden: state.step?.isHidden === true };
-  return { ...noStep, step, statusFields: state.statusFields, gateRuns: beforePods };
-}
-
-/** The step in effect while the revision awaits a gate that precedes its pods. */
-const heldStep = {
-  hash: '',
-  pods: 0,
-  takesOver: false,
-  pauseSeconds: 0,
-  autoPromote: false,
-  analysis: [],
-  gates: [],
-  title: '',
-};
-
-function positionOf(input: StepInput): StepState {
-  const { rollout, stable, steps, action, nowMs } = input;
-  if (rollout === undefined) return noStep;
-  if (rollout.aborted !== undefined) return abortedState(rollout, stable, rollout.aborted);
-  if (rollout.completionTime !== undefined) return noStep;
-  // The steps of a paused or rejected spec are not in effect, so the stored position is kept until they are.
-  const frozen = input.isPaused && { statusFields: storedPosition(rollout) };
-  const { done, since } = stepPosition(rollout, steps, input.hasTakenOver);
-  const step = steps[done];
-  const gateRuns = step === undefined ? [] : input.gateRunsOf(step);
-  const abort = abortOf(input, step, gateRuns);
-  if (abort !== undefined)
-    return {
-      ...abortedState(rollout, stable, { time: rfc3339(nowMs), ...abort }),
-      gateRuns: gateRuns.filter(({ phase }) => phase !== 'Pending'),
-    };
-  if (steps.length === 0) return { ...noStep, ...frozen };
-  if (input.isPaused) return { ...atStep(input, done, since), ...frozen };
+/** Advances by at most one step unless a user skips them all, so that each step's pods are up before the next starts. */
+export function advance(input: StepInput, steps: readonly Step[], { done, since }: StepPosition): Standing {
+  if (steps.length === 0) return { state: { kind: 'steady' }, position: {}, gateRuns: [] };
+  const action = pendingAction(input.observed.app, input.current.revision);
   if (action === rolloutActions.promoteAll) {
     // The step that takes the old pods off the route is skipped too, so the time to keep them counts from now.
     const hasWeights = steps.some(({ weight }) => weight !== undefined);
-    return atStep(input, steps.length, hasWeights ? rfc3339(nowMs) : undefined);
+    return atStep(input, steps, steps.length, hasWeights ? rfc3339(input.nowMs) : undefined);
   }
-  const now = atStep(input, done, since);
-  const isDone = action === rolloutActions.promote || (now.step !== undefined && now.waitsFor === '');
+  const now = atStep(input, steps, done, since);
+  const gateRuns = gateRunsOf(input, steps[done]);
+  const isDone =
+    action === rolloutActions.promote || (now.state.kind === 'stepping' && now.state.wait.for === 'nothing');
   if (!isDone || blockingRun(gateRuns) !== undefined) return now;
-  const next = atStep(input, done + 1, undefined);
+  const next = atStep(input, steps, done + 1, undefined);
   // The status has yet to record the result of the completed step's last gate.
   return { ...next, gateRuns: [...gateRuns, ...next.gateRuns] };
 }
 
-function storedPosition({ steps, stepsDone, stepHashes, stepTime }: Rollout): StepState['statusFields'] {
-  return {
-    ...(steps !== undefined && { steps }),
-    ...(stepsDone !== undefined && { stepsDone }),
-    ...(stepHashes !== undefined && { stepHashes }),
-    ...(stepTime !== undefined && { stepTime }),
-  };
-}
-
-const requestedAbort: Abort = {
-  reason: 'Requested',
-  message: `Abort requested through the ${ROLLOUT_ACTION_ANNOTATION} annotation.`,
-};
-
-/** A failed gate aborts a rollout regardless of the rollback policy, and even if there is no revision to return to. */
-function abortOf(input: StepInput, step: Step | undefined, gateRuns: readonly GateRun[]): Abort | undefined {
-  const { action, stable, isPaused, beforePods } = input;
-  if (action === rolloutActions.abort && stable !== undefined) return requestedAbort;
-  if (isPaused) return undefined;
-  const run = blockingRun([...beforePods, ...gateRuns]);
-  if (run?.phase === 'Failed') return { reason: 'GateFailed', message: failureText(run) };
-  return stable === undefined ? undefined : automaticAbort(input, step);
-}
-
-function automaticAbort({ failureIn, rollback, analysisOf }: StepInput, step: Step | undefined): Abort | undefined {
-  const failure = rollback.automatic ? failureIn(step) : undefined;
-  if (failure !== undefined) return failure;
-  const analysis = step === undefined ? undefined : analysisOf(step).result;
-  if (analysis?.kind !== 'failed' || rollback.onFailedAnalysis !== 'Rollback') return undefined;
-  return { reason: 'AnalysisFailed', message: analysis.detail };
-}
-
-type Aborted = NonNullable<Rollout['aborted']>;
-
-function abortedState(rollout: Rollout, rollbackTarget: Revision | undefined, aborted: Aborted): StepState {
-  const { stepHashes, stepTime, ...counts } = storedPosition(rollout);
-  return { ...noStep, rollbackTarget, statusFields: { ...counts, aborted } };
-}
-
-/** Describes what a step still waits for after its pause has elapsed. Returns '' if it can advance. */
-function remainingWait({ autoPromote }: Step, analysis: AnalysisResult): string {
-  if (analysis.kind !== 'passed') return `is waiting because ${analysis.why}`;
-  return autoPromote ? '' : 'is waiting for manual promotion';
-}
-
-/**
- * Returns the rollout's state after it has completed `stepsDone` steps. `waitsFor` in the result is '' if the rollout
- * can advance to the next step.
- */
-function atStep(input: StepInput, stepsDone: number, since: string | undefined): StepState {
-  const { steps, current, others, nowMs } = input;
+/** Returns the state after `stepsDone` steps. `since` is when the pods of the next one came up, if they have. */
+function atStep(input: StepInput, steps: readonly Step[], stepsDone: number, since: string | undefined): Standing {
+  const { observed, current, others, stable, nowMs } = input;
   const step = steps[stepsDone];
+  const analysis = step && analysisOf(input, step);
   const position = {
     steps: steps.length,
     stepsDone: Math.min(stepsDone, steps.length),
     stepHashes: steps.map(({ hash }) => hash),
+    ...(analysis !== undefined && analysis.records.length > 0 && { analysis: analysis.records }),
+    ...(since !== undefined && { stepTime: since }),
   };
-  if (step === undefined)
-    return { ...noStep, statusFields: { ...position, ...(since !== undefined && { stepTime: since }) } };
-  const analysis = input.analysisOf(step);
-  const statusFields = { ...position, ...(analysis.records.length > 0 && { analysis: analysis.records }) };
-  const podsUp = step.isHidden ? current.prepared : current.available;
-  const old = others.reduce((sum, { requested, live }) => sum + Math.max(requested, live), 0);
-  const arePodsUp = podsUp >= step.pods && old <= step.kept;
+  if (step === undefined || analysis === undefined) return { state: { kind: 'steady' }, position, gateRuns: [] };
+
+  const newPods = step.isHidden ? current.prepared : current.available;
+  const oldPods = others.reduce((sum, { requested, live }) => sum + Math.max(requested, live), 0);
+  const arePodsUp = newPods >= step.pods && oldPods <= step.kept;
   const hasBegun = arePodsUp || since !== undefined || input.hasTakenOver;
   const weight = steps[hasBegun ? stepsDone : stepsDone - 1]?.weight ?? 0;
-  const starting = {
-    ...noStep,
-    step,
-    weight,
-    statusFields: { ...statusFields, ...(since !== undefined && { stepTime: since }) },
-  };
-  if (!arePodsUp) return starting;
-  if (step.weight !== undefined && !input.isRouted(step.weight))
-    return { ...starting, waitsFor: 'is waiting for the Gateway to accept the route' };
+  const stepping = { kind: 'stepping', step, weight } as const;
+  if (!arePodsUp) return { state: { ...stepping, wait: { for: 'pods' } }, position, gateRuns: [] };
+  // A stable revision without a ready pod cannot take its share, which must not keep it from being replaced.
+  const isUnattainable = weight < 100 && stable?.ready === 0;
+  if (step.weight !== undefined && !isUnattainable && !isRouted(observed, current, weight))
+    return { state: { ...stepping, wait: { for: 'route' } }, position, gateRuns: [] };
+
   const stepTime = since ?? rfc3339(nowMs);
-  const endsAtMs = Date.parse(stepTime) + step.pauseSeconds * 1_000;
-  const promotion = step.autoPromote ? '' : ', and then waits for manual promotion';
-  const moments = [...(nowMs < endsAtMs ? [endsAtMs] : []), ...(step.analysis.length > 0 ? [nowMs + MEASURE_MS] : [])];
+  const untilMs = Date.parse(stepTime) + step.pauseSeconds * 1_000;
+  const wait: StepWait = nowMs < untilMs ? { for: 'pause', untilMs } : waitAfterPause(step, analysis.result);
+  const pauseEndMs = nowMs < untilMs ? untilMs : undefined;
+  const wakeAtMs = step.analysis.length > 0 ? Math.min(nowMs + MEASURE_MS, pauseEndMs ?? Infinity) : pauseEndMs;
   return {
-    step,
-    weight,
-    rollbackTarget: undefined,
-    gateRuns: input.gateRunsOf(step),
-    statusFields: { ...statusFields, stepTime },
-    waitsFor:
-      nowMs < endsAtMs ? `is paused until ${rfc3339(endsAtMs)}${promotion}` : remainingWait(step, analysis.result),
-    wakeAtMs: moments.length === 0 ? undefined : Math.min(...moments),
+    state: { ...stepping, wait, wakeAtMs },
+    position: { ...position, stepTime },
+    gateRuns: gateRunsOf(input, step),
   };
+}
+
+function waitAfterPause({ autoPromote }: Step, analysis: AnalysisResult): StepWait {
+  if (analysis.kind !== 'passed') return { for: 'analysis', why: analysis.why };
+  return { for: autoPromote ? 'nothing' : 'promotion' };
+}
+
+export function gateRunsOf({ observed, current, rollout }: StepInput, step: Step | undefined): GateRun[] {
+  return step === undefined ? [] : runsOf(observed, current.revision, rollout, step.gates, step.hash);
+}
+
+/** Evaluates the analysis metrics that a step names. */
+export function analysisOf({ observed: { app, measured }, rollout, nowMs }: StepInput, step: Step): Analysis {
+  const { stepHashes, stepsDone = 0, stepTime, analysis = [] } = rollout ?? {};
+  const isStoredStep = stepHashes?.[stepsDone] === step.hash;
+  const entries = app.spec.analysis?.filter(({ name }) => step.analysis.includes(name)) ?? [];
+  const hasBegun = isStoredStep && stepTime !== undefined;
+  return evaluateAnalysis(entries, measured, { records: isStoredStep ? analysis : [], hasBegun, nowMs });
 }

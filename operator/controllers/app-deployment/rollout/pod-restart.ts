@@ -6,6 +6,7 @@ import type { Model } from '../assess.ts';
 import type { Observed } from '../observe.ts';
 import { isPrepared, type PatchPod, podState, revisionOfPod } from '../pods.ts';
 import type { Revision } from '../revisions/revisions.ts';
+import { hidesNewPods, isHeld, type RolloutState } from './state.ts';
 
 /** Returns the time of the last restart that a user or Reloader requested, in milliseconds since the epoch. 0 if there is none. */
 export function restartAtMs({ metadata, status }: AppDeployment): number {
@@ -17,12 +18,12 @@ export function restartAtMs({ metadata, status }: AppDeployment): number {
 /** Returns the pods that are older than the requested restart, and whose revision stays. */
 function outdatedPods(
   { app, pods, lostNodes }: Observed,
-  isHeld: boolean,
+  state: RolloutState,
   sizes: ReadonlyMap<string, number>,
   nowMs: number,
 ): Pod[] {
   const atMs = restartAtMs(app);
-  if (isHeld || atMs === 0 || atMs > nowMs) return [];
+  if (isHeld(state) || atMs === 0 || atMs > nowMs) return [];
   return pods.filter((pod) => {
     const isKept = podState(pod, nowMs, lostNodes) === 'live' && (sizes.get(revisionOfPod(pod)) ?? 0) > 0;
     return isKept && Date.parse(pod.metadata.creationTimestamp ?? '') < atMs;
@@ -40,12 +41,12 @@ const hasLowCost = ({ metadata }: Pod): boolean => Number(metadata.annotations?.
  */
 export function surgingRevisions(
   observed: Observed,
-  { isHeld, limits, all }: Model,
+  { state, limits, all }: Model,
   sizes: ReadonlyMap<string, number>,
   nowMs: number,
 ): string[] {
   if (limits.maxSurge === 0) return [];
-  const serving = outdatedPods(observed, isHeld, sizes, nowMs).filter(isReady);
+  const serving = outdatedPods(observed, state, sizes, nowMs).filter(isReady);
   const needsSecondPod = ({ revision, available, requested }: Revision): boolean => {
     const outdated = serving.find((pod) => revisionOfPod(pod) === revision);
     if (outdated === undefined || sizes.get(revision) !== 1) return false;
@@ -58,11 +59,11 @@ export function surgingRevisions(
 /** Makes ReplicaSets delete the pods that are older than a requested restart first. */
 export function outdatedPodMarks(
   observed: Observed,
-  { isHeld }: Model,
+  { state }: Model,
   sizes: ReadonlyMap<string, number>,
   nowMs: number,
 ): PatchPod[] {
-  const unmarked = outdatedPods(observed, isHeld, sizes, nowMs).filter((pod) => isReady(pod) && !hasLowCost(pod));
+  const unmarked = outdatedPods(observed, state, sizes, nowMs).filter((pod) => isReady(pod) && !hasLowCost(pod));
   return unmarked.map((pod) => ({ kind: 'PatchPod', pod, patch: lowCost }));
 }
 
@@ -73,15 +74,15 @@ export function outdatedPodMarks(
  */
 export function podsToRestart(
   observed: Observed,
-  { isHeld, all, limits, stepState, current }: Model,
+  { state, all, limits, current }: Model,
   sizes: ReadonlyMap<string, number>,
   nowMs: number,
 ): PlannedDelete[] {
-  const outdated = outdatedPods(observed, isHeld, sizes, nowMs);
+  const outdated = outdatedPods(observed, state, sizes, nowMs);
   const failing = outdated.filter((pod) => !isPrepared(pod));
   if (failing.length > 0) return failing.map((object) => ({ resource: Pod, object }));
   const isComplete = (one: Revision): boolean => {
-    const up = one === current && stepState.step?.isHidden === true ? one.prepared : one.available;
+    const up = one === current && hidesNewPods(state) ? one.prepared : one.available;
     return [one.live, one.requested, sizes.get(one.revision)].every((count) => count === up);
   };
   // A revision that has no ready pod does not block the restart of the others, because it serves no traffic.

@@ -3,14 +3,13 @@ import type { AppDeployment } from '@sluice/api';
 import { parseJson, rolloutActions } from '@sluice/contract';
 import { noConnections } from '@sluice/drain';
 import { isRecord, type ReplicaSet } from '@sluice/runtime';
-import type { Rejection } from '../../framework/acceptance.ts';
 import { ABORTED_ANNOTATION } from '../names.ts';
 import type { Observed } from '../observe.ts';
 import { isInRollbackWindow } from '../revisions/history.ts';
 import { revisionFor } from '../revisions/revision-hash.ts';
 import { type Revision, revisionsOf } from '../revisions/revisions.ts';
 import { pendingAction, requestOf } from './actions.ts';
-import type { Rollout } from './current-step.ts';
+import type { Abort } from './state.ts';
 
 /**
  * Whether the abort of the last rollout also applies to `hash`, the revision of the spec. That is the case for the same
@@ -32,8 +31,7 @@ export function staysAborted(app: AppDeployment, hash: string, revisions: readon
  * uses nothing from that spec. A return that would have to pass through steps waits until the spec is accepted.
  */
 export function rollbackDespite(
-  { reason }: Rejection,
-  app: AppDeployment,
+  { app, config }: Observed,
   hash: string,
   revisions: readonly Revision[],
 ): Revision | undefined {
@@ -44,7 +42,8 @@ export function rollbackDespite(
   );
   // Without its ConfigMap, the spec describes no revision, and only its code shows where the user wants to return.
   const isOtherCode = revisions.some(({ revision, hasSpecCode }) => revision === currentRevision && !hasSpecCode);
-  const isByCode = reason === 'ConfigMapNotFound' && isOtherCode;
+  const lacksConfigMap = config.sources.length < (app.spec.configMaps?.length ?? 0);
+  const isByCode = lacksConfigMap && isOtherCode;
   const wanted = completed.find(({ revision, hasSpecCode }) => (isByCode ? hasSpecCode : revision === hash));
   if (wanted !== undefined && wanted.revision !== currentRevision && skipsSteps(app, wanted.revision)) return wanted;
   const isUnderWay = currentRevision === stableRevision && lastRollout?.completionTime === undefined;
@@ -61,7 +60,7 @@ function skipsSteps(app: AppDeployment, revision: string): boolean {
 }
 
 /** Returns the value of `ABORTED_ANNOTATION` for a revision whose abort returns to the revision `stable`. */
-export function abortRecord({ time, reason, message }: NonNullable<Rollout['aborted']>, stable: string): string {
+export function abortRecord({ time, reason, message }: Abort, stable: string): string {
   return JSON.stringify({ stable, time, reason, message });
 }
 
@@ -114,7 +113,7 @@ export function restoringUntilMs(
 /** Parses `ABORTED_ANNOTATION`. Returns undefined if it is missing or malformed. */
 export function recordedAbort(
   replicaSet: ReplicaSet | undefined,
-): { readonly stable: unknown; readonly aborted: NonNullable<Rollout['aborted']> } | undefined {
+): { readonly stable: unknown; readonly aborted: Abort } | undefined {
   const record = parseJson(replicaSet?.metadata.annotations?.[ABORTED_ANNOTATION]);
   if (!isRecord(record)) return undefined;
   const { stable, time, reason, message } = record;

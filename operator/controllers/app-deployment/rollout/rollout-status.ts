@@ -3,8 +3,8 @@ import { addOutcomes, noConnections } from '@sluice/drain';
 import { rfc3339 } from '@sluice/runtime';
 import type { Retirement } from '../drain/terminating-pods.ts';
 import { type Revision, servedVersion } from '../revisions/revisions.ts';
-import type { Rollout, StepInput, StepState } from './current-step.ts';
 import { staysAborted } from './rollback.ts';
+import type { Position, Rollout } from './state.ts';
 
 /**
  * Returns the latest rollout, or a new one if the spec describes another revision, an aborted rollout is retried, or a
@@ -14,7 +14,7 @@ export function currentRollout(
   app: AppDeployment,
   hash: string,
   revisions: readonly Revision[],
-  { desired, hasTakenOver }: Pick<StepInput, 'desired' | 'hasTakenOver'>,
+  { desired, hasTakenOver }: { readonly desired: number; readonly hasTakenOver: boolean },
   nowMs: number,
 ): Rollout | undefined {
   const { lastRollout, currentRevision } = app.status ?? {};
@@ -46,7 +46,7 @@ function newRollout(to: string, revisions: readonly Revision[], nowMs: number): 
 /** Updates a rollout's status with its progress and the connections counted since the observed status. */
 export function updatedRollout(
   rollout: Rollout | undefined,
-  statusFields: StepState['statusFields'] & Pick<Rollout, 'deadlineStartTime' | 'gates'>,
+  statusFields: Position & Pick<Rollout, 'deadlineStartTime' | 'gates'>,
   isOver: boolean,
   retirement: Retirement,
   nowMs: number,

@@ -1,4 +1,4 @@
-import type { AppDeploymentStatus } from '@sluice/api';
+import type { Position } from './state.ts';
 import type { Step } from './steps.ts';
 
 export interface StepPosition {
@@ -16,12 +16,8 @@ export interface StepPosition {
  * one that the rollout has not completed. If identical steps make that ambiguous, the earlier one is chosen, because
  * repeating a gate is safer than skipping it. A revision that has taken over is past the steps that share its traffic.
  */
-export function stepPosition(
-  rollout: NonNullable<AppDeploymentStatus['lastRollout']>,
-  steps: readonly Step[],
-  hasTakenOver: boolean,
-): StepPosition {
-  const { steps: count = 0, stepsDone = 0, stepHashes = [], stepTime } = rollout;
+export function stepPosition(stored: Position, steps: readonly Step[], hasTakenOver: boolean): StepPosition {
+  const { steps: count = 0, stepsDone = 0, stepHashes = [], stepTime } = stored;
   if ((count > 0 || hasTakenOver) && stepsDone >= count) return { done: steps.length, since: stepTime };
   const hashes = steps.map(({ hash }) => hash);
   const [completed, pending] = [stepHashes.slice(0, stepsDone), stepHashes.slice(stepsDone)];

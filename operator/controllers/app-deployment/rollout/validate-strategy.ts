@@ -1,4 +1,8 @@
 import type { AppDeployment } from '@sluice/api';
+import type { Rejection } from '../../framework/acceptance.ts';
+import { configRejection } from '../config/pin-config.ts';
+import type { Observed } from '../observe.ts';
+import { templateRejection } from '../template/pod-template.ts';
 import type { RolloutLimits } from './replica-counts.ts';
 import { isSplit } from './steps.ts';
 
@@ -7,8 +11,32 @@ type Spec = AppDeployment['spec'];
 // The operator checks the rollout strategy here instead of in CRD validation rules, because the CRD must keep accepting
 // the resources that are already stored.
 
+/** Returns why the spec, which describes the revision `hash`, cannot be rolled out. Undefined if it can. */
+export function rejectionOf(observed: Observed, hash: string, size: RolloutLimits): Rejection | undefined {
+  const { app } = observed;
+  const message = templateRejection(app.metadata.name, app.spec);
+  if (message !== undefined) return { reason: 'UnsupportedTemplate', message: `${message}.` };
+  if (app.spec.expose !== undefined && app.spec.ports.length === 0) {
+    return {
+      reason: 'PortRequired',
+      message: 'spec.expose needs a port. Add one to spec.ports, or remove spec.expose.',
+    };
+  }
+  // An autoscaler that scales down to one pod between rollouts must not invalidate the spec.
+  const isAutoscaledAtRest = app.spec.autoscaling !== undefined && hash === (app.status?.stableRevision ?? hash);
+  const invalid =
+    analysisRejection(app.spec) ??
+    gateRejection(app.spec) ??
+    previewRejection(app) ??
+    (isAutoscaledAtRest ? undefined : weightRejection(app.spec, size));
+  return (
+    configRejection(app, observed.config) ??
+    (invalid === undefined ? undefined : { reason: 'InvalidStrategy', message: invalid })
+  );
+}
+
 /** Returns why the operator cannot honor the analysis settings, or undefined if it can. */
-export function analysisRejection({ strategy, analysis = [] }: Spec): string | undefined {
+function analysisRejection({ strategy, analysis = [] }: Spec): string | undefined {
   if (strategy.type === 'Rolling' && analysis.length > 0) {
     return 'spec.analysis cannot be evaluated with the Rolling strategy. Use Canary or BlueGreen, or remove spec.analysis.';
   }
@@ -23,20 +51,20 @@ export function analysisRejection({ strategy, analysis = [] }: Spec): string | u
 }
 
 /** Returns why a canary step would send all traffic to the new revision despite a lower weight, if one would. */
-export function weightRejection(spec: Spec, { desired, maxSurge }: RolloutLimits): string | undefined {
+function weightRejection(spec: Spec, { desired, maxSurge }: RolloutLimits): string | undefined {
   const step = spec.strategy.canary?.steps.find(({ weight }) => weight < 100);
   if (step === undefined || isSplit(spec) || desired !== 1 || maxSurge > 0) return undefined;
   return `A canary step with weight ${step.weight} needs two pods, but one replica with maxSurge 0 allows only one. Increase spec.replicas or spec.strategy.rolling.maxSurge.`;
 }
 
 /** Returns why the preview Service cannot have the specified name, or undefined if it can. */
-export function previewRejection({ metadata: { name }, spec }: AppDeployment): string | undefined {
+function previewRejection({ metadata: { name }, spec }: AppDeployment): string | undefined {
   if (spec.strategy.blueGreen?.previewService !== name) return undefined;
   return `spec.strategy.blueGreen.previewService names the application's own Service. Use another name, such as ${name}-preview.`;
 }
 
 /** Returns why a gate would never run or could not keep traffic from the new pods, or undefined if all gates can run. */
-export function gateRejection({ gates = [], strategy, ports, template }: Spec): string | undefined {
+function gateRejection({ gates = [], strategy, ports, template }: Spec): string | undefined {
   for (const { name, omit } of gates) {
     const missing = omit?.initContainers?.find(
       (one) => !template?.spec?.initContainers?.some((init) => init.name === one),

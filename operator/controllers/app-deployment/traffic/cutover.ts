@@ -2,6 +2,7 @@ import { REVISION_LABEL } from '@sluice/contract';
 import type { Model } from '../assess.ts';
 import type { Observed } from '../observe.ts';
 import type { Revision } from '../revisions/revisions.ts';
+import { isHeld, rollbackTargetOf, stepOf } from '../rollout/state.ts';
 import { selectedRevision } from './observed-route.ts';
 
 /**
@@ -16,23 +17,24 @@ export function exclusiveRevision(
   model: Model,
   sizes: ReadonlyMap<string, number>,
 ): string | undefined {
-  const { isHeld, all, current, incumbent, stepState, limits } = model;
-  const { step, rollbackTarget } = stepState;
+  const { state, all, current, incumbent, limits } = model;
+  const step = stepOf(state);
   const { strategy, analysis = [] } = observed.app.spec;
   // A comparison with the stable revision has no data unless that revision receives traffic.
   if (step?.isHidden === false && analysis.some(({ maxOfStable }) => maxOfStable !== undefined)) return undefined;
   if (incumbent !== undefined && selectedRevision(observed) === incumbent.revision)
     return keepsAllTraffic(model, incumbent) ? incumbent.revision : undefined;
   // A suspended rollout gives most pods to the stable revision, so the new pods could not take all traffic.
-  if (strategy.type !== 'BlueGreen' || isHeld || step?.takesOver === false) return undefined;
-  const active = rollbackTarget ?? current;
+  if (strategy.type !== 'BlueGreen' || isHeld(state)) return undefined;
+  if (state.kind === 'gating' || step?.takesOver === false) return undefined;
+  const active = rollbackTargetOf(state) ?? current;
   const staysReady = (one: Revision): boolean => one !== active && one.ready > 0 && (sizes.get(one.revision) ?? 0) > 0;
   return active.ready >= Math.max(1, limits.desired) && all.some(staysReady) ? active.revision : undefined;
 }
 
 /** Whether the incumbent must stay the only revision with traffic, because revisions that it replaced still have pods. */
-export function keepsAllTraffic({ all, current, last, isHeld, stepState }: Model, incumbent: Revision): boolean {
-  const wanted = stepState.rollbackTarget ?? (isHeld ? last : current);
+export function keepsAllTraffic({ all, current, last, state }: Model, incumbent: Revision): boolean {
+  const wanted = rollbackTargetOf(state) ?? (isHeld(state) ? last : current);
   return incumbent.ready > 0 && all.some((one) => one !== incumbent && one !== wanted && one.live > 0);
 }
 
