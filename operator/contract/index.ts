@@ -9,6 +9,7 @@ export * from './drain.ts';
 export * from './failure-line.ts';
 export * from './faults.ts';
 export * from './field-error.ts';
+export * from './ledger-comparison.ts';
 export * from './order-book.ts';
 export * from './pod-references.ts';
 export * from './program.ts';

@@ -265,9 +265,3 @@ export const PIN_KEY = 'sluice.dev/pin';
 export function replicaOrdinalOf(name: string, replica: string): number | undefined {
   return ordinalOf(name, replica, 10);
 }
-
-/** A series is stored under the values of its parts, so a part can be renamed, but not added, removed or moved. */
-export function keepsSeriesNames(earlier: readonly string[], parts: readonly string[]): boolean {
-  const isKept = (name: string, index: number): boolean => name === earlier[index] || !earlier.includes(name);
-  return parts.length === earlier.length && parts.every(isKept);
-}

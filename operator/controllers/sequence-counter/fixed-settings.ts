@@ -1,9 +1,9 @@
 import type { SequenceCounter } from '@sluice/api';
 import {
   chooseDefaultCounter,
+  findRedefinition,
   HIGH_PREFIX,
   HOME,
-  keepsSeriesNames,
   originKeys,
   parseJson,
   propertiesOf,
@@ -109,11 +109,12 @@ function changedSettings(
   high: bigint | undefined,
 ): string | undefined {
   if (isLeftBehind === true) return 'series that stayed in the database from which the ledger was migrated';
-  if (Array.isArray(parts))
-    return keepsSeriesNames(parts, partsOf(counter)) ? undefined : `the series parts ${parts.join(', ')}`;
-  const mayHaveWrapped = high === undefined || Number(high) > Number(max);
-  const isChanged = typeof cycle === 'string' && counter.cycle === true && cycle !== cycleOf(counter);
-  return isChanged && mayHaveWrapped ? `a cycle with ${cycle}` : undefined;
+  const earlier = {
+    parts: Array.isArray(parts) ? parts : undefined,
+    cycle: typeof cycle === 'string' ? cycle : undefined,
+  };
+  const current = { parts: partsOf(counter), cycle: counter.cycle === true ? cycleOf(counter) : undefined };
+  return findRedefinition(earlier, current, high === undefined || Number(high) > Number(max));
 }
 
 function partsOf({ series }: Counter): string[] {

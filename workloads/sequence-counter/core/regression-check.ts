@@ -1,7 +1,5 @@
-import { REVISION_MARK } from '@sluice/contract';
-import type { CounterConfig, LedgerRecord } from './record.ts';
-import { FORMAT_VERSION } from './record.ts';
-import { larger } from './value.ts';
+import { findRollback } from '@sluice/contract';
+import { type CounterConfig, FORMAT_VERSION, type LedgerRecord, marksOf } from './record.ts';
 
 /** The state of a ledger as returned by one read. */
 export interface LedgerSnapshot {
@@ -60,30 +58,7 @@ export function regression(
   }
   const known = floor?.ledgerId ?? memory.ledgerId;
   if (known !== undefined && known !== id) return `the ledger was replaced: its UID is ${id} instead of ${known}`;
-  if (record.epoch < memory.epoch) return `the ledger was rolled back from epoch ${memory.epoch} to ${record.epoch}`;
-  for (const { name, start } of counters) {
-    // The high-water mark may be below `start` if the ledger was retained from an earlier SequenceCounter.
-    const high = record.marks.get(name)?.high ?? start;
-    const seen = memory.highs.get(name) ?? 0n;
-    if (high < seen) return `the high-water mark of counter ${name} decreased from ${seen} to ${high}`;
-    const witnessed = floor?.witnessed?.get(name);
-    if (witnessed !== undefined && high < witnessed) {
-      return `the high-water mark of counter ${name} is ${high}, but a replica has already reserved the numbers below ${witnessed}`;
-    }
-    const mirrored = floor?.highWater.get(name);
-    // A high-water mark in the resource's status that is at most `start` means that nothing is reserved yet, because
-    // the first reservation spans many numbers.
-    if (mirrored !== undefined && mirrored > start && high <= mirrored) {
-      return `the high-water mark of counter ${name} is ${high}, but numbers up to ${mirrored} may be in use`;
-    }
-  }
-  const revision = record.marks.get(REVISION_MARK)?.high ?? 0n;
-  const reached = larger(memory.highs.get(REVISION_MARK) ?? 0n, floor?.witnessed?.get(REVISION_MARK) ?? 0n);
-  return revision < reached ? lostTransactions(revision, reached) : undefined;
-}
-
-export function lostTransactions(revision: bigint, reached: bigint): string {
-  return `the database has lost transactions: its revision is ${revision}, but it had reached ${reached}`;
+  return findRollback({ epoch: record.epoch, highs: marksOf(record) }, { ...floor, ...memory }, counters);
 }
 
 export function remember(snapshot: LedgerSnapshot, memory: ObservedLedgerState): void {

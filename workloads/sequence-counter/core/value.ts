@@ -1,3 +1,5 @@
+export { highestMarks, larger, type Marks } from '@sluice/contract';
+
 // Counter values are non-negative, signed 64-bit integers. They are `bigint` in memory and decimal strings when
 // serialized.
 
@@ -8,20 +10,6 @@ export function parseValue(text: string): bigint {
   if (!/^\d{1,20}$/.test(text))
     throw new RangeError(`"${text.slice(0, 40)}" is not a decimal number of 1 to 20 digits`);
   return BigInt(text);
-}
-
-export function larger(a: bigint, b: bigint): bigint {
-  return a > b ? a : b;
-}
-
-/** For each counter name, the first number that has not been reserved. */
-export type Marks = ReadonlyMap<string, bigint>;
-
-/** Returns the larger mark of each counter. */
-export function highestMarks(...all: readonly Marks[]): Map<string, bigint> {
-  const highest = new Map<string, bigint>();
-  for (const marks of all) for (const [name, high] of marks) highest.set(name, larger(high, highest.get(name) ?? 0n));
-  return highest;
 }
 
 /** The `count` numbers `first`, `first + step`, and so on. Reservations and responses consist of ranges. */

@@ -1,8 +1,8 @@
-import { HIGH_PREFIX, ledgerKeys, memberName, paddedValue, wordKeys } from '@sluice/contract';
+import { HIGH_PREFIX, ledgerKeys, marksInLeases, memberName, paddedValue, wordKeys } from '@sluice/contract';
 import { controllerOf, KubeApiError, type KubeClient, Lease, retryOnConflict } from '@sluice/runtime/kube';
 import type { Logger } from '@sluice/runtime/telemetry';
 import { EPOCH_MARK } from '../core/claim.ts';
-import { highestMarks, type Marks, parseValue } from '../core/value.ts';
+import { highestMarks, type Marks } from '../core/value.ts';
 
 /**
  * A second record of the high-water marks, outside the ledger: each replica writes the marks that it has reserved to
@@ -176,12 +176,8 @@ function annotationOf(mark: string): string {
 }
 
 /** Parses the high-water marks and the epoch in a Lease. Unlike in the ledger itself, malformed values are ignored. */
-function marksIn({ metadata: { annotations = {} } }: Lease): Marks {
-  const marks = new Map<string, bigint>();
-  for (const [key, text] of Object.entries(annotations)) {
-    if (!/^\d{20}$/.test(text)) continue;
-    if (key === ledgerKeys.epoch) marks.set(EPOCH_MARK, parseValue(text));
-    else if (key.startsWith(HIGH_PREFIX)) marks.set(key.slice(HIGH_PREFIX.length), parseValue(text));
-  }
-  return marks;
+function marksIn(lease: Lease): Marks {
+  const marks = new Map(marksInLeases([lease]));
+  const epoch = lease.metadata.annotations?.[ledgerKeys.epoch] ?? '';
+  return /^\d{20}$/.test(epoch) ? marks.set(EPOCH_MARK, BigInt(epoch)) : marks;
 }

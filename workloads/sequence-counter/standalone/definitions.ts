@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { chooseDefaultCounter, keepsSeriesNames } from '@sluice/contract';
+import { type CounterDefinition, chooseDefaultCounter, cycleText, findRedefinition } from '@sluice/contract';
 import { CodedError } from '@sluice/kit';
 import { inCycle } from '../core/cycle.ts';
 import { alignedMark, type CounterConfig, type Definition, FORMAT_VERSION, type LedgerRecord } from '../core/record.ts';
@@ -65,7 +65,7 @@ export function updatedDefinitions(record: LedgerRecord, counters: readonly Coun
     const earlier = definitions.get(counter.name);
     const problem = earlier && changeProblem(record, earlier, counter);
     if (problem !== undefined) {
-      const message = `Counter ${counter.name} ${problem}. Restore those settings with --manifest, or give the counter another name and format.`;
+      const message = `Counter ${counter.name} had ${problem}, and the new settings could repeat its numbers. Restore those settings with --manifest, or give the counter another name and format.`;
       throw new CodedError(counterErrors.definitionChanged, message);
     }
     const current = definitionOf(counter);
@@ -92,15 +92,17 @@ function definitionOf({ name, start, step, cycle, series }: CounterConfig): Defi
 }
 
 function changeProblem(record: LedgerRecord, earlier: Definition, counter: CounterConfig): string | undefined {
-  if ('parts' in earlier) {
-    if (keepsSeriesNames(earlier.parts, counter.series?.parts.map(({ name }) => name) ?? [])) return undefined;
-    return `had the series parts ${earlier.parts.join(', ')}, and its series would start again under other names`;
-  }
-  const { start, step, min, max } = earlier.cycle;
-  const cycle = { min: BigInt(min), max: BigInt(max) };
-  const before = { name: counter.name, start: BigInt(start), step: BigInt(step), cycle };
-  if (!movesBack(record, before, counter)) return undefined;
-  return `has cycled with start ${start}, step ${step}, min ${min} and max ${max}, and the new settings would repeat numbers within a cycle`;
+  const mayRewind = 'cycle' in earlier && movesBack(record, configOf(earlier), counter);
+  return findRedefinition(comparable(earlier), comparable(definitionOf(counter)), mayRewind);
+}
+
+function comparable(definition: Definition | undefined): CounterDefinition {
+  if (definition === undefined) return {};
+  return 'parts' in definition ? definition : { cycle: cycleText(definition.cycle) };
+}
+
+function configOf({ name, cycle: { start, step, min, max } }: Extract<Definition, { cycle: object }>): CounterConfig {
+  return { name, start: BigInt(start), step: BigInt(step), cycle: { min: BigInt(min), max: BigInt(max) } };
 }
 
 /** Whether the next number comes earlier with the settings `after`, in the order of cycles and then of values. */

@@ -89,7 +89,7 @@ test('a counter that has wrapped around does not start with a range that would r
   const first = await startWith(3);
   expect(await take(first, 'k', { count: 5 })).toMatchObject({ values: ['1', '2', '3', '1', '2'] });
   await first.end('SIGTERM');
-  await expect(startWith(4)).rejects.toThrow(/^SLUICE_DEFINITION_CHANGED: Counter a has cycled with .* max 3/);
+  await expect(startWith(4)).rejects.toThrow(/^SLUICE_DEFINITION_CHANGED: Counter a had a cycle with .* max 3/);
   expect(await (await startWith(3)).next()).toBe('3');
 });
 

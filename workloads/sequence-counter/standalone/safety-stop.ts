@@ -1,7 +1,6 @@
-import { MAX_VALUE, REVISION_MARGIN, REVISION_MARK } from '@sluice/contract';
+import { findRollback, MAX_VALUE, REVISION_MARGIN, REVISION_MARK } from '@sluice/contract';
 import { CodedError } from '@sluice/kit';
 import { CLOSED_FORMAT, type CounterMark, FORMAT_VERSION, type LedgerRecord, marksOf } from '../core/record.ts';
-import { lostTransactions } from '../core/regression-check.ts';
 import { withWaitingFamilies } from '../core/series-recovery.ts';
 import { highestMarks, larger } from '../core/value.ts';
 import { counterErrors } from '../errors.ts';
@@ -54,24 +53,14 @@ function isChangeable(record: LedgerRecord): boolean {
  * least those in `known`, so `advance` cannot continue below them.
  */
 export function stopIfBehind(record: LedgerRecord, known: Progress, nonce: string): LedgerRecord | undefined {
-  const reason = isChangeable(record) ? rollbackOf(record, known) : undefined;
+  const counters = [...known.highs.keys()]
+    .filter((name) => name !== REVISION_MARK)
+    .map((name) => ({ name, start: START }));
+  const reason = isChangeable(record) ? findRollback(progressOf(record), known, counters) : undefined;
   if (reason === undefined) return undefined;
   const { epoch, highs } = furthest(progressOf(record), known);
   const marks = new Map([...highs].map(([name, high]) => [name, { high }]));
   return { ...record, formatVersion: CLOSED_FORMAT, holder: STOP_PREFIX + reason, epoch, nonce, marks };
-}
-
-function rollbackOf({ epoch, marks }: LedgerRecord, known: Progress): string | undefined {
-  for (const [name, seen] of known.highs) {
-    const high = marks.get(name)?.high ?? START;
-    if (high < seen && name !== REVISION_MARK) {
-      return `the high-water mark of counter ${name} was rolled back from ${seen - 1n} to ${high - 1n}`;
-    }
-  }
-  const revision = marks.get(REVISION_MARK)?.high ?? 0n;
-  const reached = known.highs.get(REVISION_MARK) ?? 0n;
-  if (revision < reached) return lostTransactions(revision, reached);
-  return epoch < known.epoch ? `the epoch was rolled back from ${known.epoch} to ${epoch}` : undefined;
 }
 
 /**
