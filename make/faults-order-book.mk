@@ -1,5 +1,5 @@
 ## Fault injection: OrderBook
-.PHONY: differential fuzz bounded-work worst-inputs kills book-logsim book-failover book-upgrade book-scale book-regions backup-drill backup-aging node-drill dr-drill history-drill
+.PHONY: differential fuzz bounded-work worst-inputs kills book-logsim book-failover book-upgrade book-scale book-regions backup-drill backup-aging node-drill book-lease dr-drill history-drill
 
 differential: $(READY) ## Compare the matching engine with the reference matcher [MESSAGES=1e6 SEEDS=10]
 	@$(NODE) test-harness/order-book-verification/differential/main.ts --messages $(or $(MESSAGES),1e6) --seeds $(or $(SEEDS),10)
@@ -40,7 +40,10 @@ backup-aging: $(READY) ## Check that memory, requests and lag stay flat as backu
 node-drill: $(READY) ## Watch healthy nodes under load, then throttle the leader's disk and evacuate its node [MINUTES=15]
 	@$(DRILL) $@
 
-dr-drill: $(READY) ## Lose a second kind cluster under load, promote its standby, and measure the RPO and RTO [DELAY=0]
+book-lease: $(READY) ## Pause the API server under a primary, then cut it off from its bucket and promote its standby [MINUTES=5]
+	@$(DRILL) $@
+
+dr-drill: $(READY) ## Lose a second kind cluster under load, promote its standby, and measure the RPO and RTO
 	@$(DRILL) $@
 
 history-drill: $(READY) ## Check the trade history against a client's ledger through kills, a data loss and a restore [TRADES=200000 SEED=1]

@@ -30,7 +30,7 @@ jobs:
           - velero
           - cert-manager,prometheus-operator
           - fleet-kind
-          - node-drill,dr-drill
+          - node-drill,book-lease,dr-drill
           - upgrade
           - foreign
     steps:

@@ -1,5 +1,4 @@
 import { eventually, systemClock } from '@sluice/runtime';
-import { pause } from '@sluice/runtime/clock';
 import { expect } from 'vitest';
 import { during, type Step } from '../../cli/screen/screen.ts';
 import { run } from '../../hack/local/cluster/command.ts';
@@ -24,8 +23,6 @@ const ORDERS_BEFORE_LOSS = 200;
 const RPO_SECONDS = 10;
 /** It includes 71 seconds in which the standby waits for the lease of the primary to expire. */
 const RTO_SECONDS = 130;
-/** How long the primary has been lost when the standby is promoted. The RTO counts from the promotion. */
-const DELAY_SECONDS = Number(process.env.DELAY ?? 0);
 
 const secondsBetween = (fromMs: number, toMs: number): number => Math.max(0, Math.round((toMs - fromMs) / 100) / 10);
 
@@ -50,12 +47,10 @@ drill(
     // A paused cluster is the harder case for fencing, because it returns with a leader that knows of no promotion.
     await onEngine('pause', PRIMARY_NODE);
     const lostAtMs = systemClock.monotonic();
-    await pause(systemClock, 1_000 * DELAY_SECONDS);
-    const decidedAtMs = systemClock.monotonic();
     const url = await standby.urlOf('spot');
     await using after = new SiteClient().trade(url, NEW_SITE_PRICE).count(await standby.urlOf('invoices'));
     screen.line(await during(screen, 'promotion', () => kubectlSluice(namespace, 'book', 'promote', 'spot')));
-    const rtoSeconds = secondsBetween(decidedAtMs, (await after.firstOrder()).atMs);
+    const rtoSeconds = secondsBetween(lostAtMs, (await after.firstOrder()).atMs);
     await during(screen, 'three members with backups', () =>
       Promise.all(['LeaderServes', 'Restored'].map((reason) => standby.until('spot', reason))),
     );

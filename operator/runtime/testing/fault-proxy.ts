@@ -1,6 +1,6 @@
 import { connect, createServer, type Socket } from 'node:net';
 
-/** A TCP proxy on loopback that simulates network faults. It forwards raw bytes, so TLS passes through. */
+/** A TCP proxy that simulates network faults. It forwards raw bytes, so TLS passes through. */
 export interface FaultProxy {
   readonly port: number;
   /** Number of connections accepted since the proxy started. */
@@ -14,8 +14,11 @@ export interface FaultProxy {
   stop(): Promise<void>;
 }
 
-/** Starts a proxy on a free port of 127.0.0.1 that forwards to `target`. */
-export async function startFaultProxy(target: { readonly host: string; readonly port: number }): Promise<FaultProxy> {
+/** Starts a proxy on a free port of `host` that forwards to `target`. */
+export async function startFaultProxy(
+  target: { readonly host: string; readonly port: number },
+  host = '127.0.0.1',
+): Promise<FaultProxy> {
   const pairs = new Set<readonly [Socket, Socket]>();
   let rejecting = false;
   let accepted = 0;
@@ -50,7 +53,7 @@ export async function startFaultProxy(target: { readonly host: string; readonly 
 
   await new Promise<void>((resolve, reject) => {
     server.once('error', reject);
-    server.listen(0, '127.0.0.1', resolve);
+    server.listen(0, host, resolve);
   });
   const address = server.address();
   if (address === null || typeof address === 'string')
