@@ -1,5 +1,5 @@
 ## Fault injection: operator and rollouts
-.PHONY: campaign watch-faults freezes leadership hostile port-abuse leak-check rollouts hold rollout-times drain-injection release-gates velero cert-manager prometheus-operator conformance foreign-cluster laptop operator-upgrade busy-nodes alert-drill fleet fleet-kind
+.PHONY: campaign watch-faults freezes leadership hostile port-abuse leak-check rollouts hold evictions rollout-times drain-injection release-gates velero cert-manager prometheus-operator conformance foreign-cluster laptop operator-upgrade busy-nodes alert-drill fleet fleet-kind
 
 campaign: $(READY) ## Inject faults into the controllers on a simulated API server [RUNS=10000 SEED=n KIND=OrderBook|Lifecycle]
 	@$(NODE) operator/controllers/testing/campaign-runner/main.ts
@@ -27,6 +27,9 @@ rollouts: $(READY) ## Roll out two apps with every strategy under full load [ROL
 	@$(DRILL) $@
 
 hold: $(READY) ## Keep streams open across a scale-in, an eviction, an operator crash and a rollout [CONNECTIONS=2200 THROUGH=gateway]
+	@$(DRILL) $@
+
+evictions: $(READY) ## Evict the only pod behind a gateway, and release three versions under evictions and an autoscaler
 	@$(DRILL) $@
 
 rollout-times: $(READY) ## Measure how long idle pods drain and how long a failing version gets traffic [ROUNDS=20]

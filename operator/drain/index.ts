@@ -10,7 +10,7 @@ export {
 } from './agent.ts';
 export { analyzeApp, type DrainPlan, decisionText } from './analysis.ts';
 export { inject, uninject } from './inject.ts';
-export { type PollDrain, pollDrain, releasePort, shortenDrain } from './live-counts.ts';
+export { type PollDrain, pollDrain, prolongDrain, releasePort, shortenDrain } from './live-counts.ts';
 export * from './names.ts';
 export {
   appStatus,

@@ -17,6 +17,14 @@ export async function shortenDrain(pod: Pod, seconds: number): Promise<void> {
   await requestReport(pod, 'POST', `/deadline/${seconds}`);
 }
 
+/** How long one request prolongs a drain. It outlasts a change of the operator's leader. */
+const PROLONG_SECONDS = 20;
+
+/** Asks a pod's drain agent to continue its drain for a while even without clients, but not beyond its deadline. */
+export async function prolongDrain(pod: Pod): Promise<void> {
+  await requestReport(pod, 'POST', `/prolong/${PROLONG_SECONDS}`);
+}
+
 /** Asks a pod's drain agent to treat a port as in Request mode. Once it has agreed, it lists no clients of that port. */
 export async function releasePort(pod: Pod, port: number): Promise<void> {
   await requestReport(pod, 'POST', `/release/${port}`);

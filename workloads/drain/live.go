@@ -23,6 +23,8 @@ type live struct {
 	mutex     sync.Mutex
 	readers   []net.Conn // the oldest first
 	released  []uint16
+	// prolonged is the time until which the drain continues even without clients.
+	prolonged time.Time
 }
 
 const (
@@ -113,7 +115,8 @@ func (l *live) authorize(request string) (action string, ok bool) {
 	return line[:slash], l.podUID != "" && subtle.ConstantTimeCompare([]byte(line[slash:]), []byte(l.podUID)) == 1
 }
 
-// obey handles the actions `POST /deadline/<seconds>/` and `POST /release/<port>/`, and ignores all others.
+// obey handles the actions `POST /deadline/<seconds>/`, `POST /prolong/<seconds>/` and `POST /release/<port>/`, and
+// ignores all others.
 func (l *live) obey(action string) {
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
@@ -121,6 +124,9 @@ func (l *live) obey(action string) {
 		if before := l.shortened.Load(); before == 0 || seconds < before {
 			l.shortened.Store(seconds)
 		}
+	}
+	if seconds, ok := argument(action, "prolong"); ok {
+		l.prolonged = time.Now().Add(time.Duration(seconds) * time.Second)
 	}
 	if port, ok := argument(action, "release"); ok && port <= math.MaxUint16 && !hasPort(l.released, uint16(port)) {
 		l.released = append(l.released, uint16(port))
@@ -138,6 +144,12 @@ func (l *live) releasedPorts() []uint16 {
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
 	return slices.Clone(l.released)
+}
+
+func (l *live) isProlonged() bool {
+	l.mutex.Lock()
+	defer l.mutex.Unlock()
+	return time.Now().Before(l.prolonged)
 }
 
 // deadline returns the `configured` deadline, unless a shorter one has been requested.

@@ -45,6 +45,8 @@ type rules struct {
 	portModes map[uint16]portMode
 	// released are the ports that the operator has switched from portConnection to portRequest during the drain.
 	released []uint16
+	// isProlonged is set while the operator needs the pod to serve, because its replacement is not ready.
+	isProlonged bool
 	// quiet is the time without new connections after which proxies are assumed to have stopped routing to this pod.
 	quiet time.Duration
 	// settle is the minimum drain time. Endpoint changes take time to propagate, and until they have, a lack of new
@@ -203,6 +205,9 @@ func (t *tracker) decidePhase(now time.Duration) phase {
 			return phaseFinished
 		}
 		return phaseExpired
+	}
+	if t.rules.isProlonged {
+		return phaseHolding
 	}
 	if t.rules.delays() && (now < t.rules.settle || now-t.lastNew < t.rules.quiet) {
 		return phaseHolding

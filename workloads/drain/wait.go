@@ -114,14 +114,15 @@ func wait(o waitOptions) error {
 			return nil
 		}
 		now := offset + time.Since(began)
-		// Notify the app only after the settle time. A client that is disconnected earlier may reconnect to this pod.
-		if !isNotified && now >= max(o.rules.settle, o.hookDelay) {
-			isNotified = true
-			go notifyApp(ctx, o.hook, o.log)
-		}
 		if page != nil {
 			track.rules.deadline = page.deadline(o.rules.deadline)
 			track.rules.released = page.releasedPorts()
+			track.rules.isProlonged = page.isProlonged()
+		}
+		// Notify the app only after the settle time. A client that is disconnected earlier may reconnect to this pod.
+		if !isNotified && !track.rules.isProlonged && now >= max(o.rules.settle, o.hookDelay) {
+			isNotified = true
+			go notifyApp(ctx, o.hook, o.log)
 		}
 		closures, overflowed := feed.take()
 		track.closures(now, closures, overflowed)

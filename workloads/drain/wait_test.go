@@ -248,6 +248,39 @@ func TestOnlyARequestWithThePodsUIDShortensTheDrain(t *testing.T) {
 	}
 }
 
+func TestAProlongedDrainWithoutClientsLastsUntilItsDeadline(t *testing.T) {
+	address := listen(t, "127.0.0.1:0")
+	free := address.Addr().String()
+	address.Close()
+	listener := listen(t, "127.0.0.1:0")
+	held := connectFrom(t, fromMesh, "127.0.0.1", listener)
+	message := messageFile(t, "")
+	ended := make(chan error, 1)
+	go func() {
+		ended <- wait(waitOptions{
+			ports: []uint16{portOf(listener.Addr())}, rules: short(modeConnection, time.Hour),
+			messagePath: message, liveAddress: free, podUID: "1-2", log: io.Discard,
+		})
+	}()
+	request := func(path string) {
+		eventually(t, "the agent responds to "+path, func() bool {
+			response, err := http.Post("http://"+free+path+"/1-2", "", nil)
+			return err == nil && response.Body.Close() == nil
+		})
+	}
+	request("/prolong/3600")
+	held.client.Close()
+	held.server.Close()
+	eventually(t, "the drain continues without clients", func() bool {
+		r, _, _ := reportFile{message}.read()
+		return r.Phase == phaseHolding && r.Open == 0 && r.Seconds > 1
+	})
+	request("/deadline/1")
+	if err := <-ended; err != nil {
+		t.Fatal(err)
+	}
+}
+
 func TestOnlyARequestWithThePodsUIDReleasesAPort(t *testing.T) {
 	address := listen(t, "127.0.0.1:0")
 	free := address.Addr().String()

@@ -107,7 +107,7 @@ export function assess(observed: Observed, nowMs: number, rejection?: Rejection)
     retirement: retire({ pods, revisions: app.status?.revisions ?? [], live, lostNodes, nowMs }),
     limits: withStepSurge(limits, state),
     exposure: isHeld(state) ? exposureBefore(app) : exposureOf({ ...observed, primary: app, nowMs }),
-    withdrawal: withdrawalOf(observed, nowMs),
+    withdrawal: withdrawalOf(observed, all, nowMs),
   };
 }
 

@@ -1,6 +1,6 @@
 import { AppDeployment, type AppDeploymentStatus, type ImageCatalog } from '@sluice/api';
 import { REVISION_LABEL } from '@sluice/contract';
-import { type PollDrain, pollDrain, releasePort, shortenDrain } from '@sluice/drain';
+import { type PollDrain, pollDrain, prolongDrain, releasePort, shortenDrain } from '@sluice/drain';
 import {
   ConfigMap,
   type Controller,
@@ -33,6 +33,7 @@ import { releaseOversized } from '../framework/release-oversized.ts';
 import { proxyObserver } from './drain/observe-proxies.ts';
 import type { ReleasePort } from './drain/released-ports.ts';
 import type { ShortenDrains } from './drain/shortened-drains.ts';
+import type { ProlongDrains } from './drain/stand-ins.ts';
 import { createAppFleet } from './fleet/observe-fleet.ts';
 import { appOfPod, POD_FINALIZER, SERVING_CONDITION } from './names.ts';
 import { cachedPods, listRevisions, type Observed, observe } from './observe.ts';
@@ -100,6 +101,7 @@ export function appDeploymentController({
     plan,
     perform: (ctx, app, effect) => {
       if (effect.kind === 'ShortenDrains') return shortenDrains(effect);
+      if (effect.kind === 'ProlongDrains') return prolongDrains(effect);
       if (effect.kind === 'ReleasePort') return releasePorts(effect);
       if (effect.kind === 'PatchPod') return patchPod(ctx, effect.pod, effect.patch);
       return effect.kind === 'ReleasePods' ? releaseCounted(ctx, app, effect) : admitClients(ctx, effect);
@@ -135,6 +137,10 @@ async function admitClients({ client, signal, nowMs }: ReconcileContext, { pods 
 
 async function shortenDrains({ pods, seconds }: ShortenDrains): Promise<void> {
   await Promise.all(pods.map((pod) => shortenDrain(pod, seconds)));
+}
+
+async function prolongDrains({ pods }: ProlongDrains): Promise<void> {
+  await Promise.all(pods.map(prolongDrain));
 }
 
 async function releasePorts({ pods, port }: ReleasePort): Promise<void> {

@@ -26,6 +26,10 @@ export const POD_FINALIZER = 'sluice.dev/drain-report';
 export const SERVING_CONDITION = 'sluice.dev/serving';
 /** Pod label that is "true" until the operator withdraws a draining pod from the endpoints. See `withdrawalOf`. */
 export const ENDPOINT_LABEL = 'sluice.dev/endpoint';
+/** Label of a pod that is or was the only ready one of a Service behind a gateway. See `protectLastPods`. */
+export const LAST_POD_LABEL = 'sluice.dev/last-pod';
+/** Service annotations that make Traefik's Gateway API and Ingress providers connect to the cluster IP. */
+export const CLUSTER_IP_ANNOTATIONS = ['traefik.io/service.nativelb', 'traefik.ingress.kubernetes.io/service.nativelb'];
 /** Label of the Service that `spec.strategy.blueGreen.previewService` names. */
 export const PREVIEW_LABEL = 'sluice.dev/preview';
 

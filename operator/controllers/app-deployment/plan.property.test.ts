@@ -252,7 +252,8 @@ const anyApp = fc.record({
 test('no backend lacks a ready pod while another has one, and the status reports the real shares', () => {
   const expectInvariants = (cluster: SimulatedCluster): void => {
     expectReadyBackends(cluster);
-    expectTrueShares(cluster);
+    // Without a ready pod, the data plane decides whether terminating pods get requests.
+    if (cluster.ready() > 0) expectTrueShares(cluster);
   };
   const incidents = fc.array(incident, { minLength: 10, maxLength: 30 });
   fc.assert(

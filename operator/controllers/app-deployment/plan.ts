@@ -13,6 +13,7 @@ import { heldDrainText } from './drain/held-drain.ts';
 import { drainLimited } from './drain/mesh-proxy.ts';
 import { type ReleasePort, releasedPorts } from './drain/released-ports.ts';
 import { type ShortenDrains, shortenedDrains } from './drain/shortened-drains.ts';
+import type { ProlongDrains } from './drain/stand-ins.ts';
 import type { Retirement } from './drain/terminating-pods.ts';
 import { ignoredActionEvents, ignoredSigtermEvents, rolloutEvents } from './events.ts';
 import { gatePodUpdates } from './gates/gate-pods.ts';
@@ -31,6 +32,7 @@ import { withRecoveredAbort } from './rollout/rollback.ts';
 import { updatedRollout } from './rollout/rollout-status.ts';
 import { hidesNewPods, isHeld, rollbackTargetOf } from './rollout/state.ts';
 import { statusOf } from './status.ts';
+import { protectLastPods } from './traffic/last-pod.ts';
 import { isSwapping } from './traffic/service-ports.ts';
 
 /**
@@ -47,7 +49,7 @@ export interface AdmitClients {
   readonly pods: readonly Pod[];
 }
 
-export type AppEffect = ReleasePods | AdmitClients | ShortenDrains | ReleasePort | PatchPod;
+export type AppEffect = ReleasePods | AdmitClients | ShortenDrains | ProlongDrains | ReleasePort | PatchPod;
 export type AppPlan = KindPlan<AppDeploymentStatus, AppEffect>;
 
 const emptyPlan = { before: [], apply: [], delete: [], events: [], after: [] };
@@ -99,11 +101,11 @@ export function plan(given: Observed, nowMs: number, rejection?: Rejection): App
     idle,
     configFields: configStatusFields(observed, nowMs),
   });
-  const writes = wantedChildren(observed, model, sizes, traffic, nowMs);
+  const lastPods = protectLastPods(observed, model, wantedChildren(observed, model, sizes, traffic, nowMs), nowMs);
   return {
     before: [],
     // After a rejection, update only existing objects, so that the same error does not block the status update.
-    apply: rejection === undefined ? writes : writes.filter((one) => exists(observed, one)),
+    apply: rejection === undefined ? lastPods.apply : lastPods.apply.filter((one) => exists(observed, one)),
     delete: [
       ...ownPods(observed, [...retirement.delete, ...podsToRestart(observed, model, sizes, nowMs)]),
       ...surplusChildren(observed, model),
@@ -122,6 +124,7 @@ export function plan(given: Observed, nowMs: number, rejection?: Rejection): App
       ...released(retirement),
       ...admitted(observed, model, nowMs),
       ...model.withdrawal.patches,
+      ...lastPods.effects,
       ...shortenedDrains(observed, model),
       ...releasedPorts(observed, model),
       ...gatePodUpdates(observed),
@@ -129,6 +132,7 @@ export function plan(given: Observed, nowMs: number, rejection?: Rejection): App
     ],
     ...nextRequeue(observed, model, allocation, progress, nowMs, [
       idle.recheckMs,
+      lastPods.recheckMs,
       ...configDelays(observed, status, nowMs),
     ]),
   };

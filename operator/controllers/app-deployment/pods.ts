@@ -108,6 +108,12 @@ export function isPrepared({ status }: Pod): boolean {
   return status?.conditions?.some((one) => one.type === 'ContainersReady' && one.status === 'True') === true;
 }
 
+/** Whether the pod is unready, but has been ready since its app container started. */
+export function hasLostReadiness(pod: Pod): boolean {
+  const condition = pod.status?.conditions?.find(({ type, status }) => type === 'Ready' && status !== 'True');
+  return Date.parse(condition?.lastTransitionTime ?? '') > Date.parse(appStatus(pod)?.state?.running?.startedAt ?? '');
+}
+
 /** Whether the pod receives no traffic because the operator has not set its readiness gate yet. */
 export function isHidden({ spec, status }: Pod): boolean {
   const isGated = spec?.readinessGates?.some(({ conditionType }) => conditionType === SERVING_CONDITION) === true;

@@ -161,7 +161,7 @@ function drainingEntry(pod: Pod, known: DrainEntry | undefined, { live, nowMs }:
 }
 
 /** Returns the latest end of a drain, which a short grace period or an abort moves before the pod's own deadline. */
-function drainEndMs(pod: Pod, report: DrainReport | undefined): number | undefined {
+export function drainEndMs(pod: Pod, report: DrainReport | undefined): number | undefined {
   const deadlineMs = drainDeadlineMs(pod);
   if (deadlineMs === undefined) return undefined;
   const reportedMs = (drainStartMs(pod) ?? 0) + (report?.deadlineSeconds ?? Number.POSITIVE_INFINITY) * 1000;

@@ -7,6 +7,7 @@ import type { Pod } from '@sluice/runtime';
 import { ENDPOINT_LABEL } from '../names.ts';
 import type { Observed } from '../observe.ts';
 import { hasReadyPod, type PatchPod, podState } from '../pods.ts';
+import type { Revision } from '../revisions/revisions.ts';
 import { isSettled, type Proxies } from './proxies.ts';
 
 export interface Withdrawal {
@@ -20,7 +21,11 @@ const endpointLabel = { [ENDPOINT_LABEL]: 'true' };
 const patch = { metadata: { labels: { [ENDPOINT_LABEL]: 'false' } } };
 
 /** Decides which draining pods leave the endpoints, without side effects. */
-export function withdrawalOf({ pods, live, proxies, lostNodes }: Observed, nowMs: number): Withdrawal {
+export function withdrawalOf(
+  { pods, live, proxies, lostNodes }: Observed,
+  all: readonly Revision[],
+  nowMs: number,
+): Withdrawal {
   if (!hasReadyPod(pods, nowMs)) return { selector: {}, patches: [] };
 
   const stateOf = (pod: Pod) => podState(pod, nowMs, lostNodes);
@@ -28,6 +33,7 @@ export function withdrawalOf({ pods, live, proxies, lostNodes }: Observed, nowMs
   const podsToWithdraw = draining.filter((pod) => {
     const report = live.get(pod.metadata.name);
     if (report === undefined || labelOf(pod) === 'false') return false;
+    if (all.some(({ standIns }) => standIns.includes(pod))) return false;
     // A proxy may connect through the Service's address, so a pod stays in the endpoints while data flows.
     return isSettled(report) && report.idle === report.open && isSafeToRemove(report, proxies);
   });

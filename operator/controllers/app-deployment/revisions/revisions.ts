@@ -1,5 +1,6 @@
 import { controllerOf, type Pod, type ReplicaSet } from '@sluice/runtime';
 import { isReady } from '../../children/pod-ready.ts';
+import { standInsOf } from '../drain/stand-ins.ts';
 import { APP_CONTAINER } from '../names.ts';
 import type { Observed } from '../observe.ts';
 import { isAvailable, isHidden, isPrepared, podState, revisionOfPod } from '../pods.ts';
@@ -25,6 +26,10 @@ export interface Revision extends RevisionSize {
   readonly shared: Shared | undefined;
   /** The ports of the revision's pods. Empty if they are unknown. */
   readonly ports: readonly AppPort[];
+  /** The draining pods that keep serving until their replacement is ready. */
+  readonly standIns: readonly Pod[];
+  /** The number of pods that can take requests: the ready ones, or else the stand-ins. */
+  readonly serving: number;
   /** The number of pods in any state. */
   readonly pods: number;
   /** The number of live pods whose containers are ready, regardless of readiness gates. */
@@ -64,16 +69,20 @@ function hasCodeOf(spec: Observed['app']['spec'], { version, image, replicaSet }
 }
 
 function revisionFrom(
-  { app, pods, lostNodes }: Observed,
+  observed: Observed,
   revision: string,
   replicaSet: ReplicaSet | undefined,
   nowMs: number,
 ): RevisionState {
+  const { app, pods, lostNodes } = observed;
   const own = pods.filter((pod) => revisionOfPod(pod) === revision);
   const live = own.filter((pod) => podState(pod, nowMs, lostNodes) === 'live');
   const created = replicaSet?.metadata.creationTimestamp;
   const spec = replicaSet?.spec?.template?.spec ?? own[0]?.spec;
   const shared = sharedBy(replicaSet);
+  const requested = replicaSet?.spec?.replicas ?? 0;
+  const ready = live.filter(isReady).length;
+  const standIns = requested === 0 ? [] : standInsOf(observed, revision, nowMs);
   return {
     revision,
     replicaSet,
@@ -81,9 +90,11 @@ function revisionFrom(
     ports: appPorts(shared?.ports ?? []),
     version: replicaSet?.metadata.annotations?.[VERSION_ANNOTATION] ?? versionLabel(own[0]) ?? app.spec.version,
     image: spec?.containers.find((container) => container.name === APP_CONTAINER)?.image ?? app.spec.image,
-    requested: replicaSet?.spec?.replicas ?? 0,
+    requested,
     live: live.length,
-    ready: live.filter(isReady).length,
+    ready,
+    standIns,
+    serving: ready + standIns.length,
     available: live.filter((pod) => isAvailable(pod, app.spec, nowMs)).length,
     prepared: live.filter(isPrepared).length,
     hidden: live.filter(isHidden).length,

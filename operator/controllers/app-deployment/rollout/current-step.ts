@@ -83,7 +83,7 @@ function atStep(input: StepInput, steps: readonly Step[], stepsDone: number, sin
   const stepping = { kind: 'stepping', step, weight } as const;
   if (!arePodsUp) return { state: { ...stepping, wait: { for: 'pods' } }, position, gateRuns: [] };
   // A stable revision without a ready pod cannot take its share, which must not keep it from being replaced.
-  const isUnattainable = weight < 100 && stable?.ready === 0;
+  const isUnattainable = weight < 100 && stable?.serving === 0;
   if (step.weight !== undefined && !isUnattainable && !isRouted(observed, current, weight))
     return { state: { ...stepping, wait: { for: 'route' } }, position, gateRuns: [] };
 

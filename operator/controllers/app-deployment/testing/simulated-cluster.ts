@@ -14,6 +14,7 @@ import {
   ReplicaSet,
   rfc3339,
   Service,
+  selectsLabels,
 } from '@sluice/runtime';
 import { hostConflictsOf } from '../../children/exposure.ts';
 import type { HTTPRoute } from '../../children/http-route.ts';
@@ -26,6 +27,7 @@ import {
   ABORTED_ANNOTATION,
   APP_CONTAINER,
   AWAITS_GATES_ANNOTATION,
+  CLUSTER_IP_ANNOTATIONS,
   MIGRATED_ANNOTATION,
   SERVING_CONDITION,
   TAKEOVER_ANNOTATION,
@@ -140,6 +142,17 @@ export class SimulatedCluster {
     return [...this.pods.values()].filter((pod) => podState(pod, this.nowMs, this.lostNodes) === 'draining');
   }
 
+  /** Requests the eviction of a pod, and returns whether the PodDisruptionBudget has allowed it. */
+  evict(pod: Pod): boolean {
+    const { selector, minAvailable = 0 } = this.disruptionBudgets.get(this.app.metadata.name)?.spec ?? {};
+    const covers = (one: Pod): boolean =>
+      isReady(one) && selectsLabels(selector?.matchLabels ?? {}, one.metadata.labels);
+    const healthy = this.live().filter(covers);
+    if (healthy.includes(pod) && healthy.length <= Number(minAvailable)) return false;
+    this.beginDeletion(pod.metadata.name);
+    return true;
+  }
+
   /** Creates or replaces a user's ConfigMap. */
   configure(name: string, data: Record<string, string>): void {
     this.configMaps.set(name, {
@@ -213,7 +226,7 @@ export class SimulatedCluster {
       ...planned.after.flatMap((effect) => {
         if (effect.kind === 'PatchPod') return () => this.patch(effect);
         const { kind, pods } = effect;
-        if (kind === 'ShortenDrains' || kind === 'ReleasePort') return [];
+        if (kind !== 'ReleasePods' && kind !== 'AdmitClients') return [];
         const perform = { ReleasePods: this.release, AdmitClients: this.admit }[kind];
         return pods.map((pod) => () => perform.call(this, pod));
       }),
@@ -262,6 +275,7 @@ export class SimulatedCluster {
       [TAKEOVER_ANNOTATION]: _takeover,
       ...kept
     } = before?.metadata.annotations ?? {};
+    for (const key of CLUSTER_IP_ANNOTATIONS) delete kept[key];
     const annotations = { ...kept, ...object.metadata.annotations };
     const metadata = {
       creationTimestamp: before?.metadata.creationTimestamp ?? rfc3339(this.nowMs),

@@ -1,5 +1,5 @@
 /**
- * Chooses the backends of the route, for each state of a rollout. No backend lacks a ready pod while another has one:
+ * Chooses the backends of the route, for each state of a rollout. No backend lacks a serving pod while another has one:
  * whenever the intended revision cannot take its traffic, the app's Service spreads it over all ready pods.
  */
 import { routeKindOf } from '../../children/exposure.ts';
@@ -26,7 +26,7 @@ export function weightedBackends(observed: Observed, model: Model, wanted: numbe
   const unsplit = unsplitBackend(observed, model);
   if (unsplit !== undefined) return [unsplit];
   const ofCurrent = revisionBackend(observed, model, current);
-  if (wanted === 100 && current.ready > 0) return [ofCurrent];
+  if (wanted === 100 && current.serving > 0) return [ofCurrent];
   const weight = Math.min(wanted, bearableWeight(model, current, stable));
   const superseded = all.filter((one) => one !== current && one !== stable);
   // If the steps start again late in a rollout, the stable revision must first regain the pods for its share.
@@ -45,8 +45,8 @@ export function finalBackends(observed: Observed, model: Model): Backends {
   const { current, others, position, rollout, limits } = model;
   const unsplit = unsplitBackend(observed, model);
   if (unsplit !== undefined) return [unsplit];
-  const isAlone = others.every(({ ready }) => ready === 0);
-  const isComplete = rollout?.completionTime !== undefined && current.ready > 0;
+  const isAlone = others.every(({ serving }) => serving === 0);
+  const isComplete = rollout?.completionTime !== undefined && current.serving > 0;
   const isApproved = position.steps !== undefined || current.revision === observed.app.status?.stableRevision;
   // If steps were skipped, the new revision may have only one pod, so it takes all requests only when fully available.
   const takesOver = isApproved && current.available >= Math.max(1, limits.desired);
@@ -61,11 +61,11 @@ export function rollbackBackends(observed: Observed, model: Model, target: Revis
 /** Keeps the existing route, unless one of its backends has lost the ready pods for its weight. */
 export function keptBackends(observed: Observed, model: Model): Backends {
   const { all, incumbent, position } = model;
-  const ready = all.filter((one) => one.ready > 0).map((one) => serviceOf(observed, one));
-  if (!routesByRevision(observed) || ready.length === 0) return 'unchanged';
+  const serving = all.filter((one) => one.serving > 0).map((one) => serviceOf(observed, one));
+  if (!routesByRevision(observed) || serving.length === 0) return 'unchanged';
   const split = routedCanary(observed, model);
   const isOverloaded = split !== undefined && split.weight > bearableWeight(model, split.canary, incumbent);
-  if (!isOverloaded && routedServices(observed.route).every((name) => ready.includes(name))) return 'unchanged';
+  if (!isOverloaded && routedServices(observed.route).every((name) => serving.includes(name))) return 'unchanged';
   const { steps = 0, stepsDone = 0 } = position;
   const isUnapproved = incumbent !== undefined && stepsDone < steps;
   return [isUnapproved ? returningTo(observed, model, incumbent) : appBackend(observed, model)];
@@ -89,7 +89,7 @@ function unsplitBackend(observed: Observed, model: Model): BackendRef | undefine
 
 /** Returns the weight at which each ready pod of `one` gets twice the requests that a pod of `other` would get alone. */
 function bearableWeight({ limits }: Model, one: Revision, other: Revision | undefined): number {
-  return Math.floor((200 * one.ready) / Math.max(1, Math.min(limits.desired, other?.ready ?? 0)));
+  return Math.floor((200 * one.serving) / Math.max(1, Math.min(limits.desired, other?.serving ?? 0)));
 }
 
 /** Returns the backend for all requests while they should reach only `target`. */
@@ -106,9 +106,9 @@ function returningTo(observed: Observed, model: Model, target: Revision): Backen
  * pods. Any other may be scaling up, and its first pods must not receive the load of all.
  */
 function canTakeOver(observed: Observed, { limits }: Model, target: Revision, replaced: readonly Revision[]): boolean {
-  if (target.ready === 0) return false;
+  if (target.serving === 0) return false;
   const isOnRoute = routedServices(observed.route).includes(serviceOf(observed, target));
-  return isOnRoute || target.available >= limits.desired || replaced.every(({ ready }) => ready === 0);
+  return isOnRoute || target.available >= limits.desired || replaced.every(({ serving }) => serving === 0);
 }
 
 export function revisionBackend(observed: Observed, { inForce }: Model, one: Revision): BackendRef {
@@ -118,6 +118,9 @@ export function revisionBackend(observed: Observed, { inForce }: Model, one: Rev
 
 /** A Service port reaches only the revisions that have it, so the port is that of the revision with the most ready pods. */
 export function appBackend(observed: Observed, model: Model): BackendRef {
-  const serving = model.all.reduce((most, one) => (one.ready > most.ready ? one : most), model.last ?? model.current);
-  return { ...revisionBackend(observed, model, serving), name: observed.app.metadata.name };
+  const largest = model.all.reduce(
+    (most, one) => (one.serving > most.serving ? one : most),
+    model.last ?? model.current,
+  );
+  return { ...revisionBackend(observed, model, largest), name: observed.app.metadata.name };
 }

@@ -35,7 +35,7 @@ export function exclusiveRevision(
 /** Whether the incumbent must stay the only revision with traffic, because revisions that it replaced still have pods. */
 export function keepsAllTraffic({ all, current, last, state }: Model, incumbent: Revision): boolean {
   const wanted = rollbackTargetOf(state) ?? (isHeld(state) ? last : current);
-  return incumbent.ready > 0 && all.some((one) => one !== incumbent && one !== wanted && one.live > 0);
+  return incumbent.serving > 0 && all.some((one) => one !== incumbent && one !== wanted && one.live > 0);
 }
 
 /**

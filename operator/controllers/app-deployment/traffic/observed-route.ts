@@ -3,10 +3,10 @@ import { REVISION_LABEL } from '@sluice/contract';
 import { type BackendRef, type HTTPRoute, stateOfRoute } from '../../children/http-route.ts';
 import { revisionName } from '../names.ts';
 import type { Observed } from '../observe.ts';
-import type { Revision } from '../revisions/revisions.ts';
+import type { RevisionSize } from '../rollout/replica-counts.ts';
 import { isSplit, SPREAD_SECONDS } from '../rollout/steps.ts';
 
-export function serviceOf({ app }: Observed, { revision }: Revision): string {
+export function serviceOf({ app }: Observed, { revision }: RevisionSize): string {
   return revisionName(app.metadata.name, revision);
 }
 
@@ -14,16 +14,21 @@ export function routedServices(route: HTTPRoute | undefined): string[] {
   return route?.spec?.rules?.flatMap(({ backendRefs }) => backendRefs.map(({ name }) => name)) ?? [];
 }
 
+/** Returns the Services to which the existing Ingress or HTTPRoute sends requests. */
+export function exposedServices({ app, ingress, route }: Observed): string[] {
+  return ingress === undefined ? routedServices(route) : [app.metadata.name];
+}
+
 /** Returns the percentage of requests that the route sends to a revision's own Service, apart from previews. */
-export function routedWeight(observed: Observed, one: Revision): number {
+export function routedWeight(observed: Observed, one: RevisionSize): number {
   return weightOf(serviceOf(observed, one), observed.route?.spec?.rules?.at(-1)?.backendRefs ?? []);
 }
 
 /** Returns the revision with which the route makes the incumbent share its requests, and its weight. */
-export function routedCanary(
+export function routedCanary<R extends RevisionSize>(
   observed: Observed,
-  { all, incumbent }: { readonly all: readonly Revision[]; readonly incumbent: Revision | undefined },
-): { canary: Revision; weight: number } | undefined {
+  { all, incumbent }: { readonly all: readonly R[]; readonly incumbent: R | undefined },
+): { canary: R; weight: number } | undefined {
   const shares = all.map((canary) => ({ canary, weight: routedWeight(observed, canary) }));
   return incumbent && shares.find(({ canary, weight }) => canary !== incumbent && weight > 0 && weight < 100);
 }
@@ -41,7 +46,7 @@ export function weightOf(service: string, backends: readonly BackendRef[]): numb
 }
 
 /** Whether the Gateway has accepted a route that sends `weight` percent of the requests to a revision. */
-export function isRouted(observed: Observed, one: Revision, weight: number): boolean {
+export function isRouted(observed: Observed, one: RevisionSize, weight: number): boolean {
   const { route } = observed;
   return route !== undefined && stateOfRoute(route).kind === 'accepted' && routedWeight(observed, one) === weight;
 }
@@ -54,7 +59,7 @@ const MAX_ROUTED_MS = 30_000;
  * rollout or skipping the steps took off the route at `since`, in milliseconds since the epoch. They keep their pods
  * until then.
  */
-export function routedUntilMs(observed: Observed, dropped: readonly Revision[], since: string): number | undefined {
+export function routedUntilMs(observed: Observed, dropped: readonly RevisionSize[], since: string): number | undefined {
   const { app, route } = observed;
   if (!isSplit(app.spec) || route === undefined || dropped.length === 0) return undefined;
   const isStillNamed = dropped.some((one) => routedServices(route).includes(serviceOf(observed, one)));

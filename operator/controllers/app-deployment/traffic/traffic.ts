@@ -5,7 +5,7 @@ import type { Observed } from '../observe.ts';
 import type { Revision } from '../revisions/revisions.ts';
 import { appBackend, type Backends, revisionBackend } from './backends.ts';
 import { exclusiveRevision } from './cutover.ts';
-import { serviceOf, weightOf } from './observed-route.ts';
+import { routedServices, serviceOf, weightOf } from './observed-route.ts';
 
 export interface Traffic {
   /** The only revision that the app's Service selects. Undefined if it selects all. */
@@ -32,13 +32,16 @@ export function trafficOf(
   const exclusive = exclusiveRevision(observed, model, sizes);
   const existing = route?.spec?.rules?.at(-1)?.backendRefs ?? [appBackend(observed, model)];
   const backends = planned === 'unchanged' ? existing : planned;
-  const hasPreview = (state.kind === 'stepping' || state.kind === 'gating') && current.available > 0;
+  const isStillRouted = current.serving > 0 && routedServices(route).includes(serviceOf(observed, current));
+  const hasPreview = (state.kind === 'stepping' || state.kind === 'gating') && (current.available > 0 || isStillRouted);
 
   const selected = all.filter(({ revision }) => revision === (exclusive ?? revision));
-  const endpoints = selected.reduce((sum, { ready }) => sum + ready, 0);
+  const hasReadyPod = selected.some(({ ready }) => ready > 0);
+  const endpointsOf = (one: Revision): number => (hasReadyPod ? one.ready : one.serving);
+  const endpoints = selected.reduce((sum, one) => sum + endpointsOf(one), 0);
   const sharesOf = (one: Revision): { route: number; service: number } => {
-    if (one.ready === 0) return { route: 0, service: 0 };
-    const service = selected.includes(one) ? Math.round((100 * one.ready) / endpoints) : 0;
+    if (one.serving === 0) return { route: 0, service: 0 };
+    const service = selected.includes(one) ? Math.round((100 * endpointsOf(one)) / endpoints) : 0;
     if (backends.some(({ name }) => name === app.metadata.name)) return { route: service, service };
     return { route: weightOf(serviceOf(observed, one), backends), service };
   };

@@ -1,0 +1,187 @@
+import type { AppDeployment } from '@sluice/api';
+import { type Pod, rfc3339, selectsLabels } from '@sluice/runtime';
+import { describe, expect, test } from 'vitest';
+import { isReady } from '../../children/pod-ready.ts';
+import { CLUSTER_IP_ANNOTATIONS } from '../names.ts';
+import { SimulatedCluster } from '../testing/simulated-cluster.ts';
+import { blueGreen, canary, manual, release, serving } from '../testing/strategies.ts';
+import { crash, runFor } from '../testing/traffic-model.ts';
+
+const expose = { host: 'shop.example.com', path: '/', gatewayName: 'public' };
+const versionOf = ({ metadata }: Pod): string => metadata.labels?.['app.kubernetes.io/version'] ?? '';
+const podOf = (cluster: SimulatedCluster, version: string): Pod =>
+  cluster.live().find((pod) => versionOf(pod) === version) as Pod;
+
+/** Returns an app with one replica behind a Gateway. Its pods start in 20 s and drain for 60 s. */
+function started(spec: Partial<AppDeployment['spec']> = {}): SimulatedCluster {
+  const behavior = () => ({ broken: false, connections: 1, startSeconds: 20, drainSeconds: 60 });
+  const cluster = new SimulatedCluster(behavior, { replicas: 1, expose, ...spec });
+  runFor(cluster, 30);
+  return cluster;
+}
+
+function released(spec: Partial<AppDeployment['spec']>): SimulatedCluster {
+  const cluster = started(spec);
+  release(cluster, 'v2');
+  runFor(cluster, 35);
+  return cluster;
+}
+
+function usesClusterIP({ services }: SimulatedCluster, name = 'shop'): boolean {
+  return CLUSTER_IP_ANNOTATIONS.every((key) => services.get(name)?.metadata.annotations?.[key] === 'true');
+}
+
+/**
+ * Returns the responses of the route's backends. Traefik can use the cluster IP, behind which kube-proxy falls back to
+ * terminating pods. Other gateways use only the endpoints that are published as ready.
+ */
+function responses(cluster: SimulatedCluster, gateway: 'Traefik' | 'other'): string[] {
+  const backends = cluster.route?.spec?.rules?.at(-1)?.backendRefs ?? [{ name: 'shop' }];
+  return backends.flatMap(({ name }) => {
+    const { selector = {}, publishNotReadyAddresses } = cluster.services.get(name)?.spec ?? {};
+    const isSelected = (pod: Pod): boolean => selectsLabels(selector, pod.metadata.labels);
+    const live = cluster.live().filter(isSelected);
+    const draining = cluster.draining().filter(isSelected);
+    let pods = publishNotReadyAddresses ? [...live, ...draining] : live.filter(isReady);
+    if (pods.length === 0 && gateway === 'Traefik' && usesClusterIP(cluster, name)) pods = draining.filter(isReady);
+    return pods.length === 0 ? ['503'] : pods.map((pod) => (isReady(pod) ? versionOf(pod) : '502'));
+  });
+}
+
+/** Retries an eviction until it succeeds, and returns the distinct responses of each second until the pod is gone. */
+function evict(cluster: SimulatedCluster, pod: Pod): { refusals: number; responses: string[] } {
+  const seen = new Set<string>();
+  const record = (gateway: 'Traefik' | 'other') => seen.add(responses(cluster, gateway).sort().join());
+  let refusals = 0;
+  for (; !cluster.evict(pod); refusals++) {
+    if (refusals > 1_000) throw new Error('the eviction is refused for good');
+    runFor(cluster, 1);
+  }
+  // The operator has not seen the eviction yet.
+  record('Traefik');
+  runFor(cluster, 70, () => {
+    record('Traefik');
+    record('other');
+  });
+  return { refusals, responses: [...seen] };
+}
+
+describe('an eviction fails no request and moves no traffic', () => {
+  test.each([
+    ['Gateway', expose],
+    ['Ingress', { host: expose.host, path: '/' }],
+  ])('the only pod of an application behind a %s', (_, route) => {
+    const cluster = started({ expose: route });
+    const before = structuredClone(cluster.services.get('shop')?.spec);
+    expect(evict(cluster, podOf(cluster, 'v1'))).toEqual({ refusals: 0, responses: ['v1'] });
+    expect([cluster.services.get('shop')?.spec, usesClusterIP(cluster)]).toEqual([before, true]);
+  });
+
+  test.each([
+    ['the only pod of a canary', 3, 'v2'],
+    ['the only stable pod beside a canary', 1, 'v1'],
+  ])('%s', (_, replicas, version) => {
+    const cluster = released({ replicas, strategy: canary(manual(10)) });
+    const rules = structuredClone(cluster.route?.spec?.rules);
+    const expected = responses(cluster, 'other').sort().join();
+    expect(evict(cluster, podOf(cluster, version))).toEqual({ refusals: 0, responses: [expected] });
+    expect(cluster.route?.spec?.rules).toEqual(rules);
+  });
+
+  test('the only active pod beside a blue-green preview', () => {
+    const cluster = released({ strategy: blueGreen(false) });
+    expect(evict(cluster, podOf(cluster, 'v1'))).toEqual({ refusals: 0, responses: ['v1'] });
+  });
+
+  test.each([
+    ['still drains', {}],
+    ['waits for its blue-green delay', { strategy: blueGreen(true, 200) }],
+  ])('the only pod is evicted later if its predecessor %s', (_, spec) => {
+    const cluster = released(spec);
+    // Pooled connections to the cluster IP lead to the predecessor.
+    expect(usesClusterIP(cluster)).toBe(false);
+    const { refusals, responses } = evict(cluster, podOf(cluster, 'v2'));
+    expect([refusals > 0, responses]).toEqual([true, ['v2']]);
+  });
+
+  test('the only pod beside a new version that never becomes ready', () => {
+    const cluster = started();
+    const { behavior } = cluster;
+    cluster.behavior = (version) => ({ ...behavior(version), broken: version === 'v2' });
+    release(cluster, 'v2');
+    runFor(cluster, 30);
+    expect(evict(cluster, podOf(cluster, 'v1'))).toEqual({ refusals: 0, responses: ['v1'] });
+  });
+
+  test('a budget that allows all pods to go keeps one until it is the only one', () => {
+    const cluster = started({ replicas: 2, disruption: { enabled: true, maxUnavailable: '100%' } });
+    expect(cluster.live().map((pod) => cluster.evict(pod))).toEqual([true, false]);
+  });
+
+  test('the replacement of an only pod, at the moment when the operator sees it become ready', () => {
+    const cluster = started();
+    cluster.evict(podOf(cluster, 'v1'));
+    while (cluster.ready() === 0) runFor(cluster, 1);
+    cluster.snapshot();
+    expect(cluster.evict(podOf(cluster, 'v1'))).toBe(true);
+    cluster.reconcile();
+    expect(responses(cluster, 'Traefik')).toEqual(['v1', 'v1']);
+  });
+
+  test('while the operator is down', () => {
+    const cluster = started();
+    expect(cluster.evict(podOf(cluster, 'v1'))).toBe(true);
+    for (let second = 0; second < 70; second++) {
+      cluster.replicaSetController();
+      for (const name of cluster.pods.keys()) cluster.kubelet(name);
+      cluster.tick(1);
+      expect(responses(cluster, 'Traefik')).toEqual(['v1']);
+    }
+  });
+});
+
+test('the pods of a broken application can be evicted', () => {
+  const cluster = started({ replicas: 2 });
+  cluster.live().forEach(crash);
+  cluster.reconcile();
+  expect(cluster.live().map((pod) => cluster.evict(pod))).toEqual([true, true]);
+});
+
+test("an evicted canary pod serves until shortly before its deadline if its replacement doesn't start", () => {
+  const cluster = released({ replicas: 3, strategy: canary(manual(10)), progressDeadlineSeconds: 3_600 });
+  const pod = podOf(cluster, 'v2');
+  cluster.behavior = () => ({ broken: true, connections: 1, drainSeconds: 300 });
+  expect(cluster.evict(pod)).toBe(true);
+  const prolonged = () => cluster.reconcile().after.flatMap((one) => (one.kind === 'ProlongDrains' ? one.pods : []));
+  runFor(cluster, 280);
+  expect([prolonged(), responses(cluster, 'other')]).toEqual([[pod], ['v1', 'v1', 'v1', 'v2']]);
+  runFor(cluster, 15);
+  expect([prolonged(), responses(cluster, 'other')]).toEqual([[], ['v1', 'v1', 'v1']]);
+});
+
+test('Traefik leaves the cluster IP when a second pod is ready, or when the only one has lost its readiness', () => {
+  const cluster = started();
+  cluster.edit({ replicas: 2 });
+  runFor(cluster, 25);
+  expect([serving(cluster), usesClusterIP(cluster)]).toEqual([{ v1: 2 }, false]);
+
+  const other = started();
+  const { status } = podOf(other, 'v1');
+  const state = { running: { startedAt: rfc3339(other.nowMs - 5_000) } };
+  Object.assign(status?.containerStatuses?.[0] ?? {}, { state });
+  const condition = status?.conditions?.find(({ type }) => type === 'Ready');
+  Object.assign(condition ?? {}, { status: 'False', lastTransitionTime: rfc3339(other.nowMs) });
+  other.reconcile();
+  expect(usesClusterIP(other)).toBe(false);
+});
+
+test("the only pod behind a route of the user's own is reached through the cluster IP, unless the user opts out", () => {
+  const behavior = () => ({ broken: false, connections: 0 });
+  const annotations = Object.fromEntries(CLUSTER_IP_ANNOTATIONS.map((key) => [key, 'false']));
+  const results = [{}, { service: { annotations } }].map((spec) => {
+    const cluster = new SimulatedCluster(behavior, { replicas: 1, ...spec });
+    runFor(cluster, 5);
+    return usesClusterIP(cluster);
+  });
+  expect(results).toEqual([true, false]);
+});
