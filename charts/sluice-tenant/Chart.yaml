@@ -1,6 +1,6 @@
 apiVersion: v2
 name: sluice-tenant
-description: One customer's namespace with an application, a sequence counter and an order book
+description: One customer's namespace with its applications, and optionally a counter, an order book and other objects
 type: application
 version: 1.1.0
 appVersion: 1.1.0

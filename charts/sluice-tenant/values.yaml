@@ -8,8 +8,16 @@ plan: small
 planOverrides: {}
 # Host name of the application. Required.
 host: ""
-# Stops the application, the counter and the order book, keeps their data, and makes the owners readers.
+# Stops the tenant's pods, keeps their data, and makes the owners readers.
 suspended: false
+# Keeps every application, the counter and the order book on the version that it runs.
+pinned: false
+# Variables of every application, such as {LOG_LEVEL: info, PASSWORD: {secretKeyRef: {name: db, key: password}}}.
+# Those of all values files combine, and null removes one.
+env: {}
+# Further objects in the tenant's namespace, such as its database. The key is the default name, and strings are templates.
+# See examples/valkey.yaml.
+extraObjects: {}
 # RBAC subjects, such as {kind: Group, name: acme-admins}.
 owners: []
 readers: []
@@ -18,9 +26,17 @@ branding: {}
 # Maintenance windows in which a FleetUpgrade may upgrade the tenant's resources. Empty means at any time.
 maintenanceWindows: []
 
+# counter:
+#   enabled: true
+#   # Any fields of the SequenceCounter's spec, merged over the chart's.
+#   spec: {}
+
 book:
-  # spec.symbols of the OrderBook. Required.
+  enabled: true
+  # spec.symbols of the OrderBook. Without them, the tenant has no order book.
   symbols: []
+  # Any fields of the OrderBook's spec, merged over the chart's.
+  spec: {}
   # Host name at which clients reach the order book. If empty, only the tenant's applications can.
   host: ""
   # StorageClass of the order book's volumes and of its backup volume.
@@ -44,17 +60,19 @@ app:
   image: ""
   version: ""
   port: 8080
-  # Additional environment variables, as in a container.
-  env: []
-  # spec.upgrade of the AppDeployment. Fleet lets a FleetUpgrade change its version, and Never pins it.
+  # Variables of this application only, in the form of env. A list as in a container works too, but Helm cannot combine lists.
+  # env: {}
+  # spec.upgrade of the AppDeployment. With Fleet, a new version waits for a FleetUpgrade.
   upgrade: ""
+  # Any fields of the AppDeployment's spec, merged over the chart's.
+  spec: {}
 
-# Further applications by name, such as {api: {image: …, version: …, path: /api}}. Each takes the values of app, and also
+# Further applications by name, such as {api: {image: …, version: …, path: /api}}. Each has the keys of app, and also
 # resources, host and path. Without a host and a path, it is reachable only at http://<name> in the namespace.
 # upgrade defaults to app.upgrade.
 apps: {}
 
-# Set either jwt, as in spec.auth.jwt but without the audience, or allowAnonymous.
+# For the counter and the order book, set either jwt, as in spec.auth.jwt but without the audience, or allowAnonymous.
 # The audiences are counter.tenant-<name> and book.tenant-<name>.
 auth: {}
 
@@ -64,8 +82,8 @@ expose: {}
 
 network:
   apiServer:
-    # Addresses of the API server's endpoints. Required. Add the ClusterIP of the Service kubernetes if the network plugin
-    # enforces policies before it translates that address, as the Amazon VPC CNI does.
+    # Addresses of the API server's endpoints. Required for a counter or an order book. Add the ClusterIP of the Service
+    # kubernetes if the network plugin enforces policies before it translates that address, as the Amazon VPC CNI does.
     cidrs: []
     ports: [443, 6443]
   # Egress rule for DNS.

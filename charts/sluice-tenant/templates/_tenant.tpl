@@ -26,13 +26,39 @@ annotations:
 {{ mergeOverwrite (.Files.Get (printf "plans/%s.yaml" .Values.plan) | fromYaml) .Values.planOverrides | toYaml }}
 {{- end }}
 
-{{- /* All applications by name. The main one is named app. */}}
-{{- define "tenant.apps" -}}
-{{- $apps := dict "app" (merge (dict "host" .Values.host) .Values.app) }}
-{{- range $name, $app := .Values.apps }}
-  {{- $_ := set $apps $name (merge (deepCopy $app) (dict "port" 8080 "upgrade" $.Values.app.upgrade)) }}
+{{- /*
+Changes the first of two maps by the second. Maps and containers are merged, and null removes a key. Variables, volumes
+and mounts are appended, and any other list is replaced.
+*/}}
+{{- define "tenant.merge" -}}
+{{- $base := first . }}
+{{- range $key, $value := last . | default dict }}
+  {{- $old := get $base $key }}
+  {{- if kindIs "invalid" $value }}
+    {{- $_ := unset $base $key }}
+  {{- else if kindIs "map" $value }}
+    {{- $_ := set $base $key (ternary $old dict (kindIs "map" $old)) }}
+    {{- include "tenant.merge" (list (get $base $key) $value) }}
+  {{- else if and $old (eq $key "containers") }}
+    {{- range $value }}
+      {{- if eq .name "app" }}{{ include "tenant.merge" (list (first $old) .) }}
+      {{- else }}{{ $_ := set $base $key (append (get $base $key) .) }}{{ end }}
+    {{- end }}
+  {{- else if and $old (has $key (list "env" "volumes" "volumeMounts")) }}
+    {{- $_ := set $base $key (concat $old $value) }}
+  {{- else }}
+    {{- $_ := set $base $key $value }}
+  {{- end }}
 {{- end }}
-{{- toJson $apps }}
+{{- end }}
+
+{{- /* Fails for an object that is being deleted, which Helm would adopt and then lose. Takes the root context and the object. */}}
+{{- define "tenant.checkNotTerminating" -}}
+{{- $object := last . }}
+{{- $namespace := include "tenant.namespace" (first .) }}
+{{- if dig "metadata" "deletionTimestamp" "" (lookup $object.apiVersion $object.kind $namespace $object.metadata.name) }}
+  {{- fail (printf "%s %s is still being deleted. Try again after: kubectl wait --for=delete %s/%[2]s -n %[4]s --timeout=1h" $object.kind $object.metadata.name (lower $object.kind) $namespace) }}
+{{- end }}
 {{- end }}
 
 {{- /* spec.expose of a resource. Takes the root context, the resource's name, and its values with a host or a path. */}}
@@ -40,18 +66,13 @@ annotations:
 {{- $root := first . }}
 {{- $own := last . }}
 {{- $host := $own.host | default $root.Values.host }}
-{{- $defaults := dict "annotations" (dict "external-dns.alpha.kubernetes.io/hostname" $host) }}
+{{- $expose := dict "annotations" (dict "external-dns.alpha.kubernetes.io/hostname" $host) }}
 {{- if and $root.Values.expose.ingressClassName (not (hasKey $root.Values.expose "tls")) }}
   {{- $owner := ternary "app" (index . 1) (eq $host $root.Values.host) }}
-  {{- $_ := set $defaults "tls" (dict "secretName" (printf "%s-tls" $owner)) }}
+  {{- $_ := set $expose "tls" (dict "secretName" (printf "%s-tls" $owner)) }}
 {{- end }}
-{{- $expose := mergeOverwrite $defaults (deepCopy $root.Values.expose) (dict "host" $host) }}
-{{- /* Helm keeps a null with which a tenant overrides the shared values. */}}
-{{- range $fields := list $expose ($expose.annotations | default dict) }}
-  {{- range $key, $value := $fields }}
-    {{- if kindIs "invalid" $value }}{{ $_ := unset $fields $key }}{{ end }}
-  {{- end }}
-{{- end }}
+{{- include "tenant.merge" (list $expose $root.Values.expose) }}
+{{- $_ := set $expose "host" $host }}
 {{- range list "ingressClassName" "gatewayName" }}
   {{- if not (get $expose .) }}{{ $_ := unset $expose . }}{{ end }}
 {{- end }}
@@ -70,27 +91,4 @@ maintenance:
     - {{ merge (deepCopy .) (dict "days" list "durationSeconds" 7200 "timeZone" "UTC") | toJson }}
     {{- end }}
 {{- end }}
-{{- end }}
-
-{{- /* The spec fields that the counter and the order book share. Takes the root context and the resource's name. */}}
-{{- define "tenant.statefulSpec" -}}
-{{- $root := first . -}}
-channel: stable
-upgrade: Fleet
-{{ include "tenant.maintenance" $root }}
-auth:
-  {{- with $root.Values.auth.jwt }}
-  jwt: {{ merge (dict "audience" (printf "%s.%s" (last $) (include "tenant.namespace" $root))) . | toJson }}
-  {{- else }}
-  allowAnonymous: true
-  {{- if $root.Values.auth.allowAnonymousExposure }}
-  allowAnonymousExposure: true
-  {{- end }}
-  {{- end }}
-{{- with $root.Values.tracing }}
-tracing: {{ toJson . }}
-{{- end }}
-networkPolicy:
-  mode: Managed
-deletionPolicy: Retain
 {{- end }}

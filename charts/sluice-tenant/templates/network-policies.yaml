@@ -1,4 +1,5 @@
 {{- $network := .Values.network }}
+{{- $resources := include "tenant.resources" . | fromJson }}
 # The operator adds the ingress rules of each counter and order book.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -23,6 +24,7 @@ spec:
   egress:
     - to: [{ podSelector: {} }]
     - {{ toJson $network.dns }}
+    {{- if $network.apiServer.cidrs }}
     # Counters and order books elect their leaders with Leases.
     - to:
         {{- range $network.apiServer.cidrs }}
@@ -32,6 +34,7 @@ spec:
         {{- range $network.apiServer.ports }}
         - { protocol: TCP, port: {{ . }} }
         {{- end }}
+    {{- end }}
     {{- range $network.egress }}
     - {{ toJson . }}
     {{- end }}
@@ -61,30 +64,48 @@ spec:
         - {{ toJson . }}
         {{- end }}
       ports: [{ protocol: TCP, port: metrics }]
-    {{- if and $network.ingressFrom (not .Values.suspended) }}
+    {{- $isOpen := and $network.ingressFrom (not .Values.suspended) }}
+    {{- $ports := list }}
+    {{- range $resources }}
+      {{- if and .spec.expose .spec.ports }}{{ $ports = append $ports (first .spec.ports).containerPort }}{{ end }}
+    {{- end }}
+    {{- if and $isOpen $ports }}
     - from: {{ toJson $network.ingressFrom }}
       ports:
-        {{- $ports := list }}
-        {{- range include "tenant.apps" . | fromJson }}
-          {{- if or .host .path }}{{ $ports = append $ports .port }}{{ end }}
-        {{- end }}
         {{- range uniq $ports }}
         - { protocol: TCP, port: {{ . }} }
         {{- end }}
     {{- end }}
-{{- if and .Values.book.host $network.ingressFrom (not .Values.suspended) }}
+{{- range $name, $program := dict "book" "order-book" "counter" "sequence-counter" }}
+{{- if and $isOpen (dig $name "spec" "expose" "" $resources) }}
 ---
-# The order book's own spec.networkPolicy.clients cannot hold an ipBlock.
+# The resource's own spec.networkPolicy.clients cannot hold an ipBlock.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
-  name: tenant-book
-  {{- include "tenant.metadata" . | nindent 2 }}
+  name: tenant-{{ $name }}
+  {{- include "tenant.metadata" $ | nindent 2 }}
 spec:
   podSelector:
-    matchLabels: { app.kubernetes.io/name: order-book, app.kubernetes.io/instance: book }
+    matchLabels: { app.kubernetes.io/name: {{ $program }}, app.kubernetes.io/instance: {{ $name }} }
   policyTypes: [Ingress]
   ingress:
     - from: {{ toJson $network.ingressFrom }}
       ports: [{ protocol: TCP, port: 8080 }]
+{{- end }}
+{{- end }}
+{{- if .Values.extraObjects }}
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: tenant-extra-objects
+  {{- include "tenant.metadata" . | nindent 2 }}
+spec:
+  podSelector:
+    matchExpressions:
+      - { key: app.kubernetes.io/name, operator: NotIn, values: [order-book, order-book-backup, sequence-counter] }
+  policyTypes: [Ingress]
+  ingress:
+    - from: [{ podSelector: {} }]
 {{- end }}

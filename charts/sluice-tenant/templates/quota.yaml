@@ -15,7 +15,19 @@ metadata:
   {{- include "tenant.keep" . | nindent 2 }}
 spec:
   hard:
-    {{- mergeOverwrite $counts $plan.quota (ternary (dict "pods" "0") dict .Values.suspended) | toYaml | nindent 4 }}
+    {{- mergeOverwrite $counts $plan.quota | toYaml | nindent 4 }}
+---
+# Pods with a deadline are not counted, so that kubectl sluice tenant can read the volumes of a suspended tenant.
+apiVersion: v1
+kind: ResourceQuota
+metadata:
+  name: tenant-suspension
+  {{- include "tenant.metadata" . | nindent 2 }}
+  {{- include "tenant.keep" . | nindent 2 }}
+spec:
+  hard:
+    pods: {{ ternary 0 $plan.quota.pods .Values.suspended | quote }}
+  scopes: [NotTerminating]
 ---
 # A pod with a higher priority could preempt the pods of other tenants.
 apiVersion: v1

@@ -1,15 +1,21 @@
+import { readFileSync } from 'node:fs';
 import { connectKubeconfig } from '@sluice/runtime';
 import { beforeAll, describe, expect, inject, onTestFinished, test } from 'vitest';
 import { LONG_TAG } from '../../../test-harness/tier.ts';
 import { helmPath } from './helm.ts';
-import { installTenantArguments } from './tenant.ts';
-import { emptyCluster } from './testing/installation.ts';
-import { HELM_BUILD_MS, renderTenant } from './testing/render.ts';
+import { installTenantArguments, tenantChartDirectory } from './tenant.ts';
+import { emptyCluster, repository } from './testing/installation.ts';
+import { HELM_BUILD_MS, helm, type Manifest, parseManifests, renderTenant } from './testing/render.ts';
 
 async function render(values: object, ...flags: string[]) {
   const manifests = await renderTenant('acme', values, ...flags);
   return (kind: string) => manifests.find((manifest) => manifest.kind === kind);
 }
+
+const examples = (...names: string[]) => names.map((name) => `--values=${tenantChartDirectory}/examples/${name}.yaml`);
+const api = { image: 'api:1', version: '1' };
+const specsOf = (manifests: Manifest[], kinds = /^(AppDeployment|SequenceCounter|OrderBook)$/) =>
+  Object.fromEntries(manifests.filter(({ kind }) => kinds.test(kind)).map((one) => [one.metadata.name, one.spec]));
 
 describe('the values of a tenant', () => {
   beforeAll(() => helmPath().then(() => {}), HELM_BUILD_MS);
@@ -18,7 +24,10 @@ describe('the values of a tenant', () => {
     [{ plan: 'huge' }, 'plan'],
     [{ host: '' }, 'Set host'],
     [{ host: 'https://acme.example' }, 'host'],
-    [{ 'book.symbols': [] }, 'Set book.symbols'],
+    [{ 'book.symbols': [], 'book.host': 'book.example' }, 'Set book.symbols'],
+    [{ extraObjects: { db: { kind: 'Service' } } }, 'apiVersion'],
+    [{ 'counter.replicas': 1 }, 'replicas'],
+    [{ 'auth.jwt': null }, 'exactly one of auth.jwt'],
     [{ 'book.symbols': [{ name: 'A-B', tickSize: 0.1, lotSize: '1' }] }, 'tickSize'],
     [{ 'auth.allowAnonymous': true }, 'exactly one of auth.jwt'],
     [{ 'auth.jwt': null, 'auth.allowAnonymous': true, 'book.host': 'a.example' }, 'allowAnonymousExposure'],
@@ -94,6 +103,92 @@ describe('the values of a tenant', () => {
     ]);
     const alone = (await render({}))('AppDeployment')?.spec as { template: object };
     expect(specOf('app')).toHaveProperty('template', alone.template);
+  });
+
+  test.for([
+    [{ book: null }, ['app', 'counter']],
+    [{ 'book.symbols': [] }, ['app', 'counter']],
+    [{ counter: null }, ['app', 'book']],
+    [{ 'book.enabled': false, 'counter.enabled': false, auth: {}, 'auth.jwt': null }, ['app']],
+  ] as const)('need no order book and no counter: %j', async ([values, names]) => {
+    const manifests = await renderTenant('acme', values);
+    const has = (name: string): boolean => names.some((one) => one === name);
+    expect(Object.keys(specsOf(manifests)).sort()).toEqual(names);
+    expect(manifests.some(({ kind }) => kind === 'PersistentVolumeClaim')).toBe(has('book'));
+    expect(JSON.stringify(manifests).includes('COUNTER_URL')).toBe(has('counter'));
+  });
+
+  test('open no egress if they name no API server', async () => {
+    const values = { book: null, counter: null, 'network.apiServer.cidrs': [], 'network.egress': [] };
+    const policy = specsOf(await renderTenant('acme', values), /NetworkPolicy/)['tenant-egress'];
+    expect(policy).toMatchObject({ egress: [{ to: [{ podSelector: {} }] }, { to: [{ namespaceSelector: {} }] }] });
+  });
+
+  test('of the manual give a front end, a back end and a key-value store in at most 15 lines', async () => {
+    const values = readFileSync(`${tenantChartDirectory}/examples/shop.yaml`, 'utf8');
+    expect(readFileSync(`${repository}/docs/operations/tenants.md`, 'utf8')).toContain(values);
+    expect(values.trimEnd().split('\n').length).toBeLessThanOrEqual(15);
+    const flags = ['--kube-version=1.34.4', ...examples('platform', 'valkey', 'shop')];
+    const specs = specsOf(
+      parseManifests(await helm(['template', 'acme', tenantChartDirectory, ...flags])),
+      /Deploy|Set$/,
+    );
+    expect(Object.keys(specs).sort()).toEqual(['api', 'app', 'store']);
+  });
+
+  test('can set and remove any field of the three resources', async () => {
+    const container = { command: ['serve'], envFrom: [{ secretRef: { name: 'db' } }], readinessProbe: { exec: {} } };
+    const sidecar = { name: 'proxy', image: 'proxy:1' };
+    const app = { gates: [{ name: 'migrate' }], drain: { quietSeconds: 0 }, ports: [{ name: 'a', containerPort: 81 }] };
+    const pod = { containers: [sidecar, { name: 'app', ...container }], volumes: [{ name: 'tmp', emptyDir: {} }] };
+    const manifests = await renderTenant('acme', {
+      'app.spec': { ...app, autoscaling: null, template: { spec: pod } },
+      'counter.spec': { ordering: 'Unique', auth: { jwt: { audience: 'numbers' } } },
+      'book.spec': { limits: { maxOrdersPerAccount: 5 }, backup: { target: { s3: { bucket: 'books' } } } },
+    });
+    const specs = specsOf(manifests);
+    const containers = [{ name: 'app', resources: {}, ...container }, sidecar];
+    expect(specs).toMatchObject({
+      app: { ...app, template: { spec: { containers, volumes: [{ name: 'branding' }, { name: 'tmp' }] } } },
+      counter: { ordering: 'Unique', auth: { jwt: { issuer: 'https://login.example', audience: 'numbers' } } },
+      book: { limits: { maxOpenOrders: 50_000, maxOrdersPerAccount: 5 } },
+    });
+    expect(specs.app).not.toHaveProperty('autoscaling');
+    expect(specs.book).toHaveProperty('backup.target', { s3: { bucket: 'books' } });
+    expect(specsOf(manifests, /Policy/)['tenant-applications']).toHaveProperty('ingress.3.ports.0.port', 81);
+  });
+
+  test('combine shared and own variables for every application', async () => {
+    const secret = { secretKeyRef: { name: 'db', key: 'password' } };
+    const shared = `--set-json=env=${JSON.stringify({ LEVEL: 'info', LIMIT: 1_000_000, PASSWORD: secret })}`;
+    const values = { 'app.env': [{ name: 'LEVEL', value: 'warn' }], apps: { api: { ...api, env: { LIMIT: null } } } };
+    const specs = specsOf(await renderTenant('acme', values, shared, '--set=env.REGION=eu'));
+    const ownOf = (name: string) => JSON.parse(JSON.stringify(specs[name])).template.spec.containers[0].env.slice(4);
+    const common = [
+      { name: 'PASSWORD', valueFrom: secret },
+      { name: 'REGION', value: 'eu' },
+    ];
+    expect(ownOf('app')).toEqual([{ name: 'LIMIT', value: '1000000' }, ...common, { name: 'LEVEL', value: 'warn' }]);
+    expect(ownOf('api')).toEqual([{ name: 'LEVEL', value: 'info' }, ...common]);
+  });
+
+  test('pin all resources of a customer with one value', async () => {
+    const specs = specsOf(await renderTenant('acme', { pinned: true, apps: { api: { ...api, upgrade: 'Fleet' } } }));
+    const never = { upgrade: 'Never' };
+    expect(specs).toMatchObject({ app: never, api: never, counter: never, book: never });
+  });
+
+  test('confine extra objects to the tenant, keep those with data, and stop them during a suspension', async () => {
+    const metadata = { namespace: 'other' };
+    const database = { apiVersion: 'db.example/v1', kind: 'Cluster', metadata, spec: { owner: '{{ .Release.Name }}' } };
+    const values = { 'extraObjects.database': database, 'extraObjects.store-service': null, suspended: true };
+    const find = await render(values, ...examples('valkey'));
+    expect(find('Cluster')).toMatchObject({
+      metadata: { name: 'database', namespace: 'tenant-acme', annotations: { 'helm.sh/resource-policy': 'keep' } },
+      spec: { owner: 'acme' },
+    });
+    expect(find('StatefulSet')).toMatchObject({ metadata: { name: 'store' }, spec: { replicas: 0 } });
+    expect(find('Service')).toBeUndefined();
   });
 
   test('can replace the shared Ingress class with a Gateway', async () => {
@@ -220,6 +315,22 @@ describe('on an API server', { timeout: 600_000 }, () => {
       expect.arrayContaining(['book-backups', 'data-book-0', 'counter-ledger', 'tenant', 'tenant-default-deny']),
     );
     expect(await allowed('acme-admins', reads)).toEqual([]);
+  });
+
+  test('a tenant cannot be installed again while its applications are being deleted', { tags: LONG_TAG }, async () => {
+    const { kubectl, installTenant, get, waitFor, helm: runHelm, stopOperator, startOperator } = await platform();
+    await installTenant('acme');
+    await waitFor(() => get('acme', 'appd/app', '.status.observedGeneration'), '1');
+    // Without the operator, the finalizers stay as they do during a drain.
+    await stopOperator();
+    await runHelm('uninstall', 'acme');
+    await expect(installTenant('acme')).rejects.toThrow(
+      'is still being deleted. Try again after: kubectl wait --for=delete appdeployment/app -n tenant-acme',
+    );
+    await startOperator();
+    await kubectl('wait', '--for=delete', 'appd/app', 'seqc/counter', 'ob/book', '-n', 'tenant-acme', '--timeout=3m');
+    await installTenant('acme');
+    await waitFor(() => get('acme', 'appd/app', '.status.observedGeneration'), '1');
   });
 
   test('the quota of each plan has room for a rollout at full size and a restore', { tags: LONG_TAG }, async () => {

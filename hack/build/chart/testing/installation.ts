@@ -1,5 +1,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { delimiter, dirname, join, resolve } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
+import { connectKubeconfig, keyOf, PersistentVolumeClaim, Pod } from '@sluice/runtime';
 import { eventually, HopelessError } from '@sluice/runtime/clock';
 import { onTestFinished } from 'vitest';
 import { controlPlaneBinaries } from '../../../../test-harness/control-plane/binaries.ts';
@@ -73,10 +75,42 @@ export async function emptyCluster(namespace: string, options?: ControlPlaneOpti
     });
   }
 
+  /** Marks every pod as ready and every claim that a pod uses as bound, until the test ends. */
+  async function simulateNodes(): Promise<void> {
+    const { client, close } = await connectKubeconfig({ path: kubeconfigPath });
+    const ready = { phase: 'Running', conditions: [{ type: 'Ready', status: 'True' }] };
+    const start = async (pod: Pod): Promise<void> => {
+      const { namespace } = keyOf(pod);
+      for (const name of pod.spec?.volumes?.flatMap((one) => one.persistentVolumeClaim?.claimName ?? []) ?? []) {
+        const claim = await client.get(PersistentVolumeClaim, { namespace, name });
+        const size = { accessModes: ['ReadWriteOnce'], capacity: claim?.spec?.resources?.requests };
+        const spec = { ...size, claimRef: { namespace, name }, hostPath: { path: '/data' } };
+        const volume = { metadata: { name: claim?.metadata.uid }, spec };
+        await client.raw('POST', '/api/v1/persistentvolumes', volume).catch(() => {});
+      }
+      await client.mergePatch(Pod, keyOf(pod), { status: ready }, { subresource: 'status' });
+    };
+    let isOver = false;
+    const loop = (async () => {
+      for (; !isOver; await setTimeout(300)) {
+        const { items } = await client.list(Pod, { fieldSelector: 'status.phase=Pending' });
+        // A pod may have been deleted since the list.
+        await Promise.allSettled(items.map(start));
+      }
+    })();
+    onTestFinished(async () => {
+      isOver = true;
+      await loop;
+      close();
+    });
+  }
+
   const resources = (path: string) => kubectl('get', 'appd,seqc,ob', '-n', 'shop', '-o', `jsonpath={.items[*]${path}}`);
 
   return {
     kubectl,
+    kubeconfigPath,
+    simulateNodes,
     file,
     helm: runHelm,
     shell,
