@@ -12,6 +12,7 @@ import { addReportCommand } from './report/command.ts';
 import { addRolloutCommands } from './rollout/command.ts';
 import { addSetCommands } from './rollout/set-command.ts';
 import { addStatusCommand } from './status/command.ts';
+import { addTenantCommands } from './tenant/command.ts';
 import { addVersionCommand } from './version/command.ts';
 
 /** The commands of `kubectl sluice`, in the order of its help and of the command reference. */
@@ -25,6 +26,7 @@ export const commandGroups: readonly CommandGroup[] = [
   addBookCommands,
   addBackupCommands,
   addCounterCommands,
+  addTenantCommands,
   addInjectCommands,
   addConvertCommand,
   addReportCommand,

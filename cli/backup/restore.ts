@@ -20,7 +20,7 @@ export interface RestoreFlags {
   readonly timeout: number;
 }
 
-function restoreProgress(book: OrderBook): Progress<OrderBook> {
+export function restoreProgress(book: OrderBook): Progress<OrderBook> {
   if (book.status?.recovery?.phase !== 'Failed') return readiness(book);
   const cause = currentCondition(book, 'Ready')?.message;
   throw new Error(

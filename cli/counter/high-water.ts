@@ -19,9 +19,13 @@ export async function readLiveCounter(session: Session, reference: string): Prom
 
 /**
  * Returns the highest number that the status or any Lease records as reserved, or undefined if there is none. Any one
- * of these records may be delayed or rolled back.
+ * of these records may be delayed or rolled back. `isExact` leaves out the numbers that a holder has returned.
  */
-export function highWaterOf({ counter, leases }: LiveCounter, entry: SequenceCounterEntry): bigint | undefined {
+export function highWaterOf(
+  { counter, leases }: LiveCounter,
+  entry: SequenceCounterEntry,
+  isExact = counter.spec.ordering === 'Gapless',
+): bigint | undefined {
   const [start, step] = [BigInt(entry.start), BigInt(entry.step)];
   const mirrored = numberIn(counter.status?.counters?.find(({ name }) => name === entry.name)?.highWater);
   // A Lease holds the first unreserved number. The status holds the last reserved one, or 0.
@@ -32,10 +36,7 @@ export function highWaterOf({ counter, leases }: LiveCounter, entry: SequenceCou
   const ledger = leases
     .map(({ metadata }) => metadata.annotations ?? {})
     .find((annotations) => REST_PREFIX + entry.name in annotations);
-  const hasRest =
-    counter.spec.ordering === 'Gapless' &&
-    ledger !== undefined &&
-    numberIn(ledger[HIGH_PREFIX + entry.name]) >= unreserved;
+  const hasRest = isExact && ledger !== undefined && numberIn(ledger[HIGH_PREFIX + entry.name]) >= unreserved;
   const next = hasRest ? numberIn(ledger[REST_PREFIX + entry.name]) : unreserved;
   return next > start ? alignUp(next, start, step) - step : undefined;
 }

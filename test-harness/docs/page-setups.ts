@@ -88,6 +88,9 @@ export const pageSetups: Readonly<Record<string, PageSetup>> = {
   'operations/tenants.md': {
     notRun: {
       'helm ': 'Needs its own control plane. hack/build/chart/tenant.integration.test.ts runs these steps.',
+      'host:': 'Values of the chart. hack/build/chart/tenant.integration.test.ts renders them.',
+      'app:': 'Values of the chart.',
+      'kubectl sluice tenant': 'Needs running pods. test-e2e/tenant-copies.test.ts runs these steps.',
       'kubectl delete namespace': 'Needs a tenant.',
       'openssl rand': NEEDS_PROMETHEUS,
       'echo ': NEEDS_PROMETHEUS,
