@@ -25,7 +25,8 @@ test.for(['primary', 'standby'])(
       await rig.start();
       const sequence = await rig.order(3);
 
-      const directives = { isPromotionRequested: false, mayPromoteUnconfirmed: true, isForced: true, shape: undefined };
+      const consent = { mayPromoteUnconfirmed: true, isPromotionForced: true } as const;
+      const directives = { ...consent, isPromotionRequested: false };
       let report: StandbyReport | undefined;
       let promoted: Restored | undefined;
       void new Standby({

@@ -1,5 +1,5 @@
 import { FolderTarget } from '../../../workloads/order-book/backup/folder-target.ts';
-import { addUndone, change, claim, setSuccessor } from '../../../workloads/order-book/backup/ownership/record.ts';
+import { change, claim } from '../../../workloads/order-book/backup/ownership/record.ts';
 import { RecordStore } from '../../../workloads/order-book/backup/ownership/record-store.ts';
 import { type Files, readDirectory } from '../fixture-file.ts';
 
@@ -16,8 +16,9 @@ export async function writeOwnershipRecord(directory: string): Promise<Files> {
     promotions: ['west-request'],
   };
   await store.update((record) => change(record, east, () => fields));
-  await store.update((record) => setSuccessor(record, east, { folder: west, sequence: 34 }, 10_000_000_034));
+  const succession = { successor: { folder: west, sequence: 34 }, floor: 10_000_000_034 };
+  await store.update((record) => change(record, east, () => succession));
   await store.update((record) => claim(record, west, east));
-  await store.update((record) => addUndone(record, west, ['ns/spot/north']));
+  await store.update((record) => change(record, west, () => ({ undone: ['ns/spot/north'] })));
   return readDirectory(directory);
 }

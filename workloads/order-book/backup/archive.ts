@@ -104,7 +104,7 @@ export class Archive {
     const directory = `${posix.dirname(folder)}/`;
     this.ownership = records.get(directory) ?? new RecordStore(target, directory);
     this.records = records.set(directory, this.ownership);
-    this.fence = new Fence(target, folder, this.ownership);
+    this.fence = new Fence(this, target);
     this.isShared = target.create !== undefined;
     this.history = posix.basename(folder);
     this.path = folder.slice(0, -1);

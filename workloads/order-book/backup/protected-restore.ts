@@ -5,7 +5,7 @@ import { continueHistory } from './continue-history.ts';
 import { selectTimeline } from './histories.ts';
 import type { Limit } from './limit.ts';
 import { newestReadable } from './newest-readable.ts';
-import { entryOf, isClaimed } from './ownership/record.ts';
+import { isClaimed } from './ownership/record.ts';
 import { type Link, successionOf } from './ownership/succession.ts';
 import { isoOf } from './range.ts';
 import { fundedAccounts, type ReplacedState } from './replaced-state.ts';
@@ -36,13 +36,12 @@ export async function protectedRestore(source: Archive, request: RestoreRequest)
 }
 
 async function restoreReplacing(replaced: Archive, archive: Archive, limit: Limit): Promise<Restored> {
-  const { stoppedAt, promotions } = await replaced.fence.inspect();
+  const { stoppedAt, entry } = await replaced.fence.inspect();
+  const promotions = entry.promotions?.length ?? 0;
   const hasStopped = stoppedAt === (await replaced.contents()).end;
-  // An order book that was never replaced must not depend on its ownership record.
-  const entry = promotions === 0 ? undefined : entryOf(await replaced.ownership.read(), replaced.path);
-  const undone = await readSuccessors((entry?.undone ?? []).map((folder) => replaced.other(folder)));
+  const undone = await readSuccessors((entry.undone ?? []).map((folder) => replaced.other(folder)));
   const isUnchecked = promotions > 0 && (undone.states.length === 0 || undone.isUnchecked);
-  const unarchived = hasStopped && promotions === 0 ? undefined : { floor: entry?.floor ?? 0, promotions };
+  const unarchived = hasStopped && promotions === 0 ? undefined : { floor: entry.floor, promotions };
   const ending = { successors: undone.states, isUnchecked, unarchived };
   const { restored, warnings, details } = await previewRestoreInPlace(archive, limit, replaced, ending);
   const report = [

@@ -87,8 +87,7 @@ function sites(kind: string) {
         continueHistory(restored.exchange, { unarchived: isPlanned ? undefined : {} });
         return restored;
       };
-      return (directory) =>
-        recoverWith(() => recordHandover({ log, own, directory }, untilPromoted), source, directory);
+      return (directory) => recoverWith(() => recordHandover(own, directory, log, untilPromoted), source, directory);
     },
     restoreInPlace(uid: string, toSequence: number): Fill {
       return (directory) =>

@@ -37,7 +37,7 @@ export async function runStandby(flags: StandbyFlags, userAgent: string): Promis
   const ownFolder = `${podNamespace}/${lease.replace(/-leader$/, '')}/${recoveryId.replace(/-[^-]*$/, '')}`;
   const standby = new Standby({ clock: systemClock, log, archive, recoveryId, ownFolder, report });
   const promote = (): Promise<Restored> =>
-    recordHandover({ log, own: archive.other(ownFolder), directory: data }, () => standby.untilPromoted());
+    recordHandover(archive.other(ownFolder), data, log, () => standby.untilPromoted());
   const result = (await earlierRecovery(data, recoveryId)) ?? (await recoverWith(promote, archive, data, recoveryId));
   close();
   if (flags.result) await writeFile(flags.result, JSON.stringify(result));

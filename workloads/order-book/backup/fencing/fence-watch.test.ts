@@ -1,6 +1,5 @@
 import { fenceKeys, parseFenceCheck } from '@sluice/contract';
 import { expect, test } from 'vitest';
-import { enroll } from '../ownership/record.ts';
 import { unconditional } from '../target.ts';
 import { BackupRig } from '../testing/backup-rig.ts';
 import { FenceWatch } from './fence-watch.ts';
@@ -36,14 +35,14 @@ test('a restore closes its history on a store that rejects conditional writes', 
   const rig = new BackupRig();
   rig.target.create = () => Promise.reject(unconditional(rig.target));
   const watch = new FenceWatch(rig.archive(), rig.clock);
-  await watch.check({ isClosing: true });
+  await watch.check({ close: rig.archive().history });
   expect(parseFenceCheck(watch.annotations()[fenceKeys.check] ?? '')?.writer?.isSuperseded).toBe(true);
 });
 
 test('the target records a stop only until a member resumes', async () => {
   const rig = new BackupRig();
-  const { fence, ownership, path } = rig.archive();
-  await ownership.update((record) => enroll(record, path, 'standby', rig.clock.now()));
+  const { fence } = rig.archive();
+  await fence.enroll('standby', rig.clock.now());
   const watch = new FenceWatch(rig.archive(), rig.clock);
   const hasStopped = async (sequence: number) => (await fence.inspect()).stoppedAt === sequence;
   await watch.check({ stop: { id: 'first', sequence: 7 } });
@@ -101,7 +100,8 @@ test('the objects of release 1.0 are imported once', async () => {
   for (const [name, text] of Object.entries(objects)) await rig.target.write(`${path}/${name}`, Buffer.from(text));
   for (const name of notes) await rig.target.write(`${path}/writer/${name}`, new Uint8Array(0));
   const state = await fence.inspect();
-  expect(state).toMatchObject({ holder: 'west-request', successor, stoppedAt: 7, promotions: 2 });
-  await fence.remove(state);
-  expect(await fence.inspect()).toMatchObject({ holder: undefined, successor, stoppedAt: 7, promotions: 2 });
+  const imported = { successor, stoppedAt: 7, entry: { promotions: ['north-request', 'west-request'] } };
+  expect(state).toMatchObject({ ...imported, holder: 'west-request' });
+  await fence.inspect(state.id);
+  expect(await fence.inspect()).toMatchObject({ ...imported, holder: undefined });
 });

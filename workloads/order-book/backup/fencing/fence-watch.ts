@@ -1,22 +1,23 @@
-import { posix } from 'node:path';
 import {
   type AnnotationPatch,
+  type backupDirectives,
   backupReport,
   type FenceCheck,
   isHistoryFolder,
   MAX_LINEAGE,
-  type OwnershipConflict,
+  type ValuesOf,
 } from '@sluice/contract';
 import type { Clock } from '@sluice/runtime/clock';
 import type { Archive } from '../archive.ts';
-import { admitData, admitFirstStart, ConflictError, type FirstStart, requireEnd } from '../ownership/first-start.ts';
+import { admitData, admitFirstStart, conflictError, type FirstStart, requireEnd } from '../ownership/first-start.ts';
 import { LeaseWatch } from '../ownership/lease.ts';
 import { isClaimed, LATER_TIMELINE } from '../ownership/record.ts';
 import { RecordWriter } from '../ownership/writer.ts';
-import { closeLineage, type Inspected, inspectLineage, isPromoted, type Lineage } from './inspect-lineage.ts';
+import type { FenceState } from './fence.ts';
+import { closeLineage, inspectLineage, type Lineage } from './inspect-lineage.ts';
 
 /** What the members and the operator need from a check. */
-export interface FenceQuestions extends FirstStart {
+export interface FenceQuestions extends FirstStart, ValuesOf<typeof backupDirectives> {
   /** The directories of the histories that the order book's data belongs to, oldest first. */
   readonly lineage?: readonly string[];
   readonly checkRequests?: readonly string[];
@@ -26,15 +27,10 @@ export interface FenceQuestions extends FirstStart {
   readonly wasReplaced?: boolean;
   /** Whether a member has its data and is cleared to accept commands. */
   readonly isRunning?: boolean;
-  /** See `WriterState`. */
+  /** The fence timeout that every member enforces, even after a restart. Undefined unless all of them report one. */
   readonly timeoutSeconds?: number | undefined;
   /** Set while all members are paused: the ID of the pause, and the last command. */
   readonly stop?: { readonly id: string; readonly sequence: number } | undefined;
-  /** Whether the current history must be closed for a restore in place. */
-  readonly isClosing?: boolean;
-  /** See `backupDirectives`. */
-  readonly mayUndo?: boolean | undefined;
-  readonly removedFence?: string | undefined;
   /** The last check in the backup Lease, which an earlier process may have made. */
   readonly lastCheck?: FenceCheck | undefined;
 }
@@ -42,7 +38,7 @@ export interface FenceQuestions extends FirstStart {
 interface Result {
   readonly check: FenceCheck;
   readonly fenced: Archive | undefined;
-  /** The earlier histories whose leases are renewed too. Undefined unless this order book is a writer with a standby. */
+  /** The histories whose leases are renewed. Undefined unless this order book is a writer with a standby. */
   readonly leased: readonly Archive[] | undefined;
 }
 
@@ -59,10 +55,8 @@ export class FenceWatch {
   private readonly writer: RecordWriter;
   private readonly successors: LeaseWatch;
   private result: Result | undefined;
-  /** The requests of the last check, and the conflict that it found, if it failed. */
-  private failure:
-    | { readonly requests: readonly string[]; readonly conflict: OwnershipConflict | undefined }
-    | undefined;
+  /** What the last check reports if it has failed. */
+  private failure: Pick<ValuesOf<typeof backupReport>, 'failedRequests' | 'conflict'> | undefined;
   /** When a check last found that the record had lost the current history. */
   lostAtMs: number | undefined;
   private last = { question: '', atMs: 0 };
@@ -95,7 +89,7 @@ export class FenceWatch {
   annotations(): AnnotationPatch {
     const { archive, failure } = this;
     const { check, fenced = archive.fence.isPresent ? archive : undefined } = this.result ?? {};
-    const problems = backupReport.patch({ failedRequests: failure?.requests, conflict: failure?.conflict });
+    const problems = backupReport.patch({ failedRequests: failure?.failedRequests, conflict: failure?.conflict });
     if (fenced === undefined && check === undefined) return problems;
     const { description: fenceLocation } = fenced ?? archive;
     const isFenced = fenced !== undefined;
@@ -104,24 +98,26 @@ export class FenceWatch {
 
   /** Resolves to the seconds for which the members may accept commands from before this call, or to undefined. */
   async renew(): Promise<number | undefined> {
-    const leased = this.result?.leased;
-    return leased && (await this.writer.renew(leased))?.timeoutSeconds;
+    return (await this.writer.renew(this.result?.leased ?? []))?.timeoutSeconds;
   }
 
   /** Resolves to whether it checked for a new question. The caller must have read the questions before the call. */
   async check(questions: FenceQuestions): Promise<boolean> {
-    const { lineage = [], checkRequests = [], stop, timeoutSeconds, isClosing, mayUndo, knowsStandby } = questions;
+    const { lineage = [], checkRequests = [], stop, timeoutSeconds, close, mayUndo, knowsStandby } = questions;
     const earlier = [...new Set(lineage)].filter((folder) => isHistoryFolder(folder) && folder !== this.archive.path);
-    const question = JSON.stringify([earlier, checkRequests, stop, timeoutSeconds, isClosing, mayUndo, knowsStandby]);
-    const start = { ...questions, nowMs: this.clock.now() };
+    const question = JSON.stringify([earlier, checkRequests, stop, timeoutSeconds, close, mayUndo, knowsStandby]);
+    const { lastCheck, hasOwnData } = questions;
+    const start = { ...questions, nowMs: this.clock.now(), watch: this.successors };
     const isNew = question !== this.last.question;
     if (!isNew && this.clock.monotonic() - this.last.atMs < CHECK_MS) return false;
     try {
-      if (this.needsAdmission(earlier, questions)) await admitFirstStart(this.archive, start);
+      // A published check counts as lineage, so none is published before the admission. That holds for one target only.
+      const isAdmitted = lineage.length > 0 && !(lastCheck?.writer?.isClaimed === true && this.hasMoved(lastCheck));
+      if (!hasOwnData && earlier.length === 0 && !isAdmitted) await admitFirstStart(this.archive, start);
       const archives = earlier.slice(1 - MAX_LINEAGE).map((folder) => this.archive.other(folder));
       this.result = await this.answer(archives, start);
     } catch (error) {
-      this.failure = { requests: checkRequests, conflict: error instanceof ConflictError ? error.conflict : undefined };
+      this.failure = { failedRequests: checkRequests, conflict: (error as ValuesOf<typeof backupReport>).conflict };
       throw error;
     }
     this.failure = undefined;
@@ -129,57 +125,46 @@ export class FenceWatch {
     return isNew;
   }
 
-  /** A published check counts as lineage, so none is published before the admission. That holds for one target only. */
-  private needsAdmission(earlier: readonly string[], { lineage = [], hasOwnData, lastCheck }: FenceQuestions): boolean {
-    if (hasOwnData === true || earlier.length > 0) return false;
-    const wasAdmittedElsewhere =
-      lastCheck?.writer?.isClaimed === true && !lastCheck.unfenced.includes(this.archive.description);
-    return lineage.length === 0 || wasAdmittedElsewhere;
-  }
-
-  private async answer(earlier: readonly Archive[], questions: FenceQuestions): Promise<Result> {
+  private async answer(earlier: Archive[], questions: FenceQuestions): Promise<Result> {
     const { archive } = this;
-    const { checkRequests: requests = [], isClosing = false, mayUndo = false, removedFence } = questions;
-    const predecessor = earlier.at(-1)?.path;
-    const stoppedAt = await this.recordStop(questions);
-    let lineage = await inspectLineage(archive, earlier);
+    const { checkRequests: requests = [], mayUndo = false, removedFence } = questions;
+    const isClosing = questions.close === archive.history;
+    const stoppedAt = await this.recordStop(questions, isClosing);
+    let lineage = await inspectLineage(archive, earlier, removedFence);
     let { wasReplaced = false } = questions;
-    const removed = [...lineage.others, lineage.own].find(({ id }) => id === removedFence);
-    if (removed !== undefined) await removed.archive.fence.remove(removed);
-    else if (isClosing) {
+    if (isClosing) {
       // Closing a lost history would hide the loss, so it counts as the undo of a promotion.
-      const loss = wasReplaced ? undefined : await this.findLoss(lineage, predecessor, questions);
+      const loss = wasReplaced ? undefined : await this.findLoss(lineage, earlier, questions);
       if (loss !== undefined && !mayUndo) throw loss;
       wasReplaced ||= loss !== undefined;
       await closeLineage(lineage, { wasReplaced, mayUndo }, this.successors);
+      lineage = await inspectLineage(archive, earlier);
     }
-    if (removed !== undefined || isClosing) lineage = await inspectLineage(archive, earlier);
-    const { others, own } = lineage;
-    const histories = [...others, own];
-    const promoted = histories.findLast(isPromoted);
+    const { own, all } = lineage;
+    const promoted = all.findLast(({ isReplaced }) => isReplaced);
     const isSuperseded = own.holder === LATER_TIMELINE;
-    const hasStandby = histories.some((one) => one.hasStandby);
     // The members must also reject commands if a later timeline has closed the current history.
     const fenced =
-      histories.findLast((one) => isPromoted(one) && one.holder !== undefined) ??
+      all.findLast((one) => one.isReplaced && one.holder !== undefined) ??
       (isSuperseded && !isClosing ? own : undefined);
     const isWriter = promoted === undefined && !isSuperseded && !wasReplaced;
     // Without a fence, a replaced order book uploads the snapshot that an undo needs, which must not pass for current.
     if (!isWriter && fenced === undefined && !isSuperseded) await markLost(own);
-    const open = others.filter(({ holder }) => holder === undefined).map((one) => one.archive);
+    const open = all.filter(({ holder }) => holder === undefined).map((one) => one.archive);
     this.recordProblem = undefined;
     if (isWriter) await this.keepRecord(lineage, earlier, questions);
     else this.writer.release();
     // A book whose lost record was just written again has its standbys back.
     const current = isWriter && !isClaimed(own.entry) ? await archive.fence.inspect() : own;
-    const leased = isWriter && (hasStandby || current.hasStandby) ? open : undefined;
+    const hasStandby = [...all, current].some((one) => one.hasStandby);
+    const leased = isWriter && hasStandby ? open : undefined;
     const isRenewing = leased !== undefined && requests.length > 0;
     const lease = isRenewing ? await this.writer.renew(leased) : undefined;
     if (isRenewing && lease === undefined) throw new Error('The ownership record has changed during its check.');
     const check: FenceCheck = {
       folders: [...earlier, archive].map(({ path }) => path),
-      unfenced: histories.filter((one) => one !== fenced && !isPromoted(one)).map((one) => one.archive.description),
-      hasStandby: hasStandby || current.hasStandby,
+      unfenced: all.filter((one) => one !== fenced && !one.isReplaced).map((one) => one.archive.description),
+      hasStandby,
       requests,
       ...(promoted?.successor !== undefined && { successor: promoted.successor }),
       writer: {
@@ -197,7 +182,7 @@ export class FenceWatch {
   }
 
   /** Records that all members are paused, or that one resumes. Resolves to the last command of a recorded pause. */
-  private async recordStop({ stop, checkRequests = [], isClosing }: FenceQuestions): Promise<number | undefined> {
+  private async recordStop({ stop, checkRequests = [] }: FenceQuestions, isClosing: boolean) {
     if (stop === undefined && checkRequests.length === 0) return undefined;
     const { fence } = this.archive;
     const { hasStandby, stoppedAt } = await fence.inspect();
@@ -207,7 +192,7 @@ export class FenceWatch {
       return undefined;
     }
     // Members without a standby may resume while the target is unreachable, and could not take the record back.
-    if (!hasStandby && isClosing !== true) return undefined;
+    if (!hasStandby && !isClosing) return undefined;
     this.writer.release();
     await fence.update((entry) =>
       entry.stop?.id === stop.id && entry.stop.sequence === stop.sequence ? {} : { stop: { ...stop, hasEnded: false } },
@@ -219,43 +204,36 @@ export class FenceWatch {
   private async keepRecord(lineage: Lineage, earlier: readonly Archive[], questions: FenceQuestions): Promise<void> {
     const { archive } = this;
     const { lastCheck, timeoutSeconds, isRunning = false } = questions;
-    const predecessor = earlier.at(-1)?.path;
     const wasCheckedHere = lastCheck?.folders.at(-1) === archive.path && !this.hasMoved(lastCheck);
     const isFirstContact = !(wasCheckedHere && isRunning) && (await archive.range()) === undefined;
     const isNewTarget = isFirstContact && !(await requireEnd(archive, earlier, questions));
-    const loss = await this.findLoss(lineage, predecessor, questions);
+    const loss = await this.findLoss(lineage, earlier, questions);
     if (loss !== undefined) throw loss;
     if (isNewTarget) await admitData(archive, earlier, questions);
     if (wasCheckedHere && lastCheck.writer?.isClaimed === true && !isClaimed(lineage.own.entry))
       this.lostAtMs = this.clock.now();
-    const hasStandby = [...lineage.others, lineage.own].some((one) => one.hasStandby);
-    const open = [lineage.own, ...lineage.others.filter(({ holder }) => holder === undefined)];
-    await this.writer.maintain({ open, predecessor, hasStandby, timeoutSeconds }).catch((error: Error) => {
-      if (hasStandby) throw error;
+    await this.writer.maintain(lineage, earlier.at(-1)?.path, timeoutSeconds).catch((error: Error) => {
+      if (lineage.all.some(({ hasStandby }) => hasStandby)) throw error;
       this.recordProblem = error;
     });
   }
 
   /** Returns the conflict if a standby is known, and the target has lost the record that would show its promotion. */
-  private async findLoss(
-    { others, own }: Lineage,
-    predecessor: string | undefined,
-    questions: FenceQuestions,
-  ): Promise<ConflictError | undefined> {
+  private async findLoss({ own, all }: Lineage, earlier: readonly Archive[], questions: FenceQuestions) {
     const { lastCheck, ignoredHistory } = questions;
     // A member whose volume was just replaced learns of the standby from the last check, which must therefore stay.
     const knowsStandby = questions.knowsStandby === true || lastCheck?.hasStandby === true;
-    const folder = predecessor ?? this.archive.path;
+    const { path: folder, history, description } = earlier.at(-1) ?? this.archive;
     const isAbandoned = lastCheck?.hasStandby === true && this.hasMoved(lastCheck);
-    if (!knowsStandby || isAbandoned || ignoredHistory === posix.basename(folder)) return undefined;
+    if (!knowsStandby || isAbandoned || ignoredHistory === history) return undefined;
     // This process may have claimed its history as a first start, before the members reported the earlier one.
-    const isPremature = predecessor !== undefined && own.entry.predecessor === undefined;
-    const isIntact = (isClaimed(own.entry) && !isPremature) || others.some(({ entry }) => isClaimed(entry));
-    if (isIntact || this.writer.holdsLease || own.holder !== undefined || [...others, own].some(isPromoted))
-      return undefined;
-    for (const history of [...others, own]) await markLost(history);
-    const message = `A standby has followed ${this.archive.other(folder).description}, and its ownership record is missing.`;
-    return new ConflictError({ type: 'HistoryLost', folder }, message);
+    const isPremature = earlier.length > 0 && own.entry.predecessor === undefined;
+    const isIntact = all.some((one) => isClaimed(one.entry) && !(one === own && isPremature));
+    const hasSuccessor = own.holder !== undefined || all.some(({ isReplaced }) => isReplaced);
+    if (isIntact || hasSuccessor || this.writer.holdsLease) return undefined;
+    for (const state of all) await markLost(state);
+    const message = `A standby has followed ${description}, and its ownership record is missing.`;
+    return conflictError({ type: 'HistoryLost', folder }, message);
   }
 
   /** The operator lets the target change only if there is no standby, or the user has abandoned it. */
@@ -266,6 +244,6 @@ export class FenceWatch {
 }
 
 /** It never rejects, because the members must stop even if the target accepts no writes. Every check repeats it. */
-async function markLost({ archive, entry }: Inspected): Promise<void> {
+async function markLost({ archive, entry }: FenceState): Promise<void> {
   if (entry.isLost !== true) await archive.fence.update(() => ({ isLost: true })).catch(() => undefined);
 }

@@ -1,13 +1,13 @@
-import { posix } from 'node:path';
-import { ANY_HISTORY, type NamedHistory, type OwnershipConflict } from '@sluice/contract';
+import { isDeepStrictEqual } from 'node:util';
+import { ANY_HISTORY, DEFAULT_FENCE_TIMEOUT_SECONDS, type OwnershipConflict } from '@sluice/contract';
 import { CodedError } from '@sluice/kit';
 import { errors } from '../../errors.ts';
 import type { Archive } from '../archive.ts';
+import { replaceOriginal } from '../fencing/take-over.ts';
 import { previousTimeline } from '../histories.ts';
-import { rangeOf } from '../range.ts';
-import { isLive } from './lease.ts';
+import type { LeaseWatch } from './lease.ts';
 import { claim, entryOf, isClaimed, newestEntry, type OwnershipRecord } from './record.ts';
-import { type Link, lastOf, successionOf } from './succession.ts';
+import { type Link, successionOf } from './succession.ts';
 
 /** How many unrelated order books of one name a conflict lists. Its message has to fit into a condition. */
 const MAX_BOOKS = 3;
@@ -19,48 +19,37 @@ export interface FirstStart {
   readonly ignoredHistory?: string | undefined;
   /** The current time. Without it, no history counts as live. */
   readonly nowMs?: number | undefined;
+  /** See `replaceOriginal`. */
+  readonly watch?: LeaseWatch;
   /** The last command, once a member has its data. */
   readonly dataSequence?: number | undefined;
   /** Whether the data came from backups, and may therefore descend from a history that its volumes do not name. */
   readonly isRecovered?: boolean | undefined;
 }
 
-/** The order book must not accept commands until the user has decided what to do about `conflict`. */
-export class ConflictError extends CodedError {
-  readonly conflict: OwnershipConflict;
-
-  constructor(conflict: OwnershipConflict, message: string) {
-    super(errors.backupOwnership, `${message} The Ready condition says how to continue.`);
-    this.conflict = conflict;
-  }
+/** Returns the error for an order book that must not accept commands until the user has resolved `conflict`. */
+export function conflictError(conflict: OwnershipConflict, message: string): CodedError {
+  const remedy = 'The Ready condition says how to continue.';
+  return Object.assign(new CodedError(errors.backupOwnership, `${message} ${remedy}`), { conflict });
 }
 
 /**
- * Claims `own` for an order book that has accepted no command yet. Rejects with a ConflictError if its name has a
+ * Claims `own` for an order book that has accepted no command yet. Rejects with a `conflictError` if its name has a
  * history that it would not continue, because it would issue the IDs and pay out the funds of that history again.
  */
 export async function admitFirstStart(own: Archive, start: FirstStart): Promise<void> {
   for (;;) {
     const record = await own.ownership.read();
     if (isClaimed(entryOf(record, own.path))) return;
-    const [current, ...unrelated] = await currentHistories(own, record);
-    const isOther =
-      current !== undefined && current.archive.path !== own.path && !isIgnored(start, current, ...unrelated);
-    if (isOther && !isContinued(start, current)) throw await conflictWith(current, unrelated, start);
-    if (isOther && (await isLive(current.archive, start.nowMs ?? Number.POSITIVE_INFINITY))) {
-      const message = `The restored history, ${current.archive.description}, was written within the last minute. Stop its order book, or give this one another name or backup target.`;
-      throw new CodedError(errors.backupOwnership, message);
-    }
-    const predecessor = current !== undefined && isContinued(start, current) ? current.archive.path : undefined;
-    // Decide again if another order book has changed the record meanwhile.
-    await own.ownership.update((latest) =>
-      JSON.stringify(latest) === JSON.stringify(record) ? claim(latest, own.path, predecessor) : latest,
-    );
+    const [rival, ...unrelated] = await findRivals(own, record, start);
+    if (rival !== undefined) throw await conflictWith(rival, unrelated, start);
+    // Decide again if the record has changed meanwhile.
+    await own.ownership.update((latest) => (isDeepStrictEqual(latest, record) ? claim(latest, own.path) : latest));
   }
 }
 
 /**
- * Rejects with a ConflictError if existing data ends before the backups of its `earlier` histories do. Resolves to
+ * Rejects with a `conflictError` if existing data ends before the backups of its `earlier` histories do. Resolves to
  * whether the target of `own` has such backups.
  */
 export async function requireEnd(own: Archive, earlier: readonly Archive[], start: FirstStart): Promise<boolean> {
@@ -70,7 +59,7 @@ export async function requireEnd(own: Archive, earlier: readonly Archive[], star
   for (const archive of earlier.toReversed()) {
     if ((await archive.range()) === undefined) continue;
     const links = await successionOf(archive, { recoveryId: '', ownFolder: own.path });
-    if (isIgnored(start, ...links)) return true;
+    if (isIgnored(start, links)) return true;
     for (const link of links.toReversed())
       if (await isAhead(link, start)) throw await conflictWith(link, [], start, 'Behind');
     return true;
@@ -78,89 +67,83 @@ export async function requireEnd(own: Archive, earlier: readonly Archive[], star
   return false;
 }
 
-/** Rejects with a ConflictError if existing data first meets a target with a history that it does not continue. */
+/** Rejects with a `conflictError` if existing data first meets a target with a history that it does not continue. */
 export async function admitData(own: Archive, earlier: readonly Archive[], start: FirstStart): Promise<void> {
   const record = await own.ownership.read();
   const entry = entryOf(record, own.path);
-  if (isClaimed(entry) || entry?.predecessor !== undefined) return;
-  const [current, ...unrelated] = await currentHistories(own, record);
-  if (current === undefined || [own, ...earlier].some(({ path }) => path === current.archive.path)) return;
-  if (isIgnored(start, current, ...unrelated) || isContinued(start, current)) return;
+  if (isClaimed(entry) || entry.predecessor !== undefined) return;
+  const [rival] = await findRivals(own, record, start);
+  if (rival === undefined || earlier.some(({ path }) => path === rival.archive.path)) return;
   // A promoted order book can be recreated before its first backup. Its data starts where the promotion left off.
-  const source = current.entry.predecessor;
-  if (source !== undefined && !isClaimed(current.entry) && current.archive.ownership === own.ownership) {
+  const source = rival.entry.predecessor;
+  if (source !== undefined && !isClaimed(rival.entry) && rival.archive.ownership === own.ownership) {
     const { entry: promoted } = await own.other(source).fence.inspect();
     if ((start.dataSequence ?? 0) >= promoted.floor) return;
   }
-  if (start.isRecovered !== true || (await isAhead(current, start)))
-    throw await conflictWith(current, [], start, 'Unrelated');
+  if (start.isRecovered !== true || (await isAhead(rival, start)))
+    throw await conflictWith(rival, [], start, 'Unrelated');
 }
+
+const currentOf = async (start: Archive): Promise<Link> => (await successionOf(start)).at(-1) as Link;
 
 async function isAhead({ archive }: Link, { dataSequence = Number.POSITIVE_INFINITY }: FirstStart): Promise<boolean> {
   return ((await archive.range())?.toSequence ?? 0) > dataSequence;
 }
 
-function isIgnored({ ignoredHistory }: FirstStart, ...links: readonly Link[]): boolean {
+function isIgnored({ ignoredHistory }: FirstStart, links: readonly Link[]): boolean {
   return ignoredHistory === ANY_HISTORY || links.some(({ archive }) => archive.history === ignoredHistory);
 }
 
-function isContinued({ bootstrappedFrom }: FirstStart, { archive, endsWith }: Link): boolean {
-  return archive.history === bootstrappedFrom && endsWith === undefined;
-}
-
-async function conflictWith(
-  current: Link,
-  unrelated: readonly Link[],
-  { nowMs = Number.POSITIVE_INFINITY }: FirstStart,
-  data?: OwnershipConflict['data'],
-): Promise<ConflictError> {
-  const describe = async ({ archive, entry }: Link): Promise<NamedHistory> => ({
-    folder: archive.path,
-    lastTime: entry.isLost === true ? undefined : (await archive.range())?.toTime,
-    ...((await isLive(archive, nowMs)) && { isLive: true }),
-  });
+async function conflictWith(current: Link, unrelated: Link[], start: FirstStart, data?: OwnershipConflict['data']) {
+  const { nowMs = Number.POSITIVE_INFINITY } = start;
+  const describe = async ({ archive, entry, holder }: Link) => {
+    const lastTime = (await archive.range())?.toTime;
+    // This compares the clocks of two sites, so it is only advice.
+    const silentMs = nowMs - Math.max(entry.lease?.renewedMs ?? 0, Date.parse(lastTime ?? '') || 0);
+    const isLive = archive.isShared && holder === undefined && silentMs < 1_000 * DEFAULT_FENCE_TIMEOUT_SECONDS;
+    return { folder: archive.path, lastTime: entry.isLost ? undefined : lastTime, ...(isLive && { isLive }) };
+  };
   const others = await Promise.all(unrelated.map(describe));
   const conflict = { ...(await describe(current)), ...(others.length > 0 && { others }), ...(data && { data }) };
   const message = `The name of this order book has another history, ${current.archive.description}.`;
-  return new ConflictError({ type: 'EarlierHistory', ...conflict }, message);
+  return conflictError({ type: 'EarlierHistory', ...conflict }, message);
 }
 
 /** Rejects if another history than `ignoredHistory` has continued `source`, which a restore would silently leave out. */
 export async function requireNewest(source: Archive, ignoredHistory: string): Promise<void> {
-  const { archive: current } = lastOf(await successionOf(source));
+  const { archive: current } = await currentOf(source);
   if (current.path === source.path || ignoredHistory === ANY_HISTORY || ignoredHistory === current.history) return;
   const message = `${source.description} was continued by ${current.path}, whose commands the restore would lack. Set spec.bootstrap.recovery to that history. To restore the earlier one anyway, set the annotation sluice.dev/earlier-history=new/${current.history}`;
   throw new CodedError(errors.backupOwnership, message);
 }
 
-/** Returns the current history of each order book that has used this name, starting with the one that came last. */
-async function currentHistories(own: Archive, record: OwnershipRecord): Promise<Link[]> {
+/** Returns the current history of each order book of this name, latest first, unless `own` continues or ignores it. */
+async function findRivals(own: Archive, record: OwnershipRecord, start: FirstStart): Promise<Link[]> {
   const newest = await newestHistory(own, record);
   if (newest === undefined) return [];
   const beginnings = record.histories.filter((entry) => isClaimed(entry) && entry.predecessor === undefined);
   const recent = beginnings.slice(-MAX_BOOKS).map(({ folder }) => own.other(folder));
-  const links = new Map<string, Link>();
-  for (const start of [newest, ...recent.toReversed()]) {
-    const link = lastOf(await successionOf(start));
-    links.set(link.archive.path, link);
-  }
-  return [...links.values()].slice(0, MAX_BOOKS);
+  const current = await currentOf(newest);
+  const others = await Promise.all(recent.toReversed().map(currentOf));
+  const rivals = [...new Map([current, ...others].map((one) => [one.archive.path, one])).values()].slice(0, MAX_BOOKS);
+  const isOriginal = current.archive.history === start.bootstrappedFrom && current.endsWith === undefined;
+  if (current.archive.path === own.path || isIgnored(start, rivals)) return [];
+  return isOriginal && (await replaceOriginal(own, current, start.watch)) ? [] : rivals;
 }
 
 /** Without a claim in the record, the time of the last backup decides. */
 async function newestHistory(own: Archive, record: OwnershipRecord): Promise<Archive | undefined> {
   const entry = newestEntry(record);
-  const recorded = entry && own.sibling(posix.basename(entry.folder));
+  const recorded = entry && own.other(entry.folder);
   // An entry that only a standby has written, as after a loss of the record, says nothing about later histories.
   if (isClaimed(entry)) return recorded;
   let newest: { readonly archive: Archive; readonly time: string } | undefined;
   for (const uid of await own.siblings()) {
     const archive = own.sibling(uid);
-    const contents = await archive.contents();
     // A history without snapshots can still show that commands may have been accepted under this name.
     const { holder, hasStandby } = await archive.fence.inspect();
-    const wasUsed = uid !== own.history && (contents.end > 0 || holder !== undefined || hasStandby);
-    const time = rangeOf(contents)?.toTime ?? (wasUsed ? '' : undefined);
+    const wasUsed = uid !== own.history && ((await archive.contents()).end > 0 || holder !== undefined || hasStandby);
+    const time = (await archive.range())?.toTime ?? (wasUsed ? '' : undefined);
     if (time !== undefined && (newest === undefined || time > newest.time)) newest = { archive, time };
   }
   return newest?.archive ?? recorded;

@@ -9,18 +9,6 @@ const CLOCK_RATE = 1.1;
 /** Covers three renewals of a writer that has turned its timeout off. */
 const UNLIMITED_SECONDS = 25;
 
-/** Whether the history was written within the last minute. It compares the clocks of two sites, so it is only advice. */
-export async function isLive(archive: Archive, nowMs: number): Promise<boolean> {
-  const { holder, entry } = await archive.fence.inspect();
-  if (!archive.isShared || holder !== undefined) return false;
-  const writtenMs = Math.max(entry.lease?.renewedMs ?? 0, await backedUpMs(archive));
-  return nowMs - writtenMs < 1_000 * DEFAULT_FENCE_TIMEOUT_SECONDS;
-}
-
-export async function backedUpMs(archive: Archive): Promise<number> {
-  return Date.parse((await archive.range())?.toTime ?? '') || 0;
-}
-
 /** Tells a successor, by its own clock, when the writer of some histories has stopped accepting commands. */
 export class LeaseWatch {
   private readonly clock: Clock;
@@ -30,8 +18,9 @@ export class LeaseWatch {
     this.clock = clock;
   }
 
-  /** Call it after each read of the histories. `lastBackupMs` is the only sign of life of a writer without a lease. */
-  observe(histories: readonly FenceState[], lastBackupMs: number): 'renewed' | 'held' | 'expired' {
+  /** Call it after each read of the histories. The backups in `newest` show whether a writer without a lease runs. */
+  async observe(histories: readonly FenceState[], newest: Archive): Promise<'renewed' | 'held' | 'expired'> {
+    const lastBackupMs = Date.parse((await newest.range())?.toTime ?? '') || 0;
     const timeouts = histories.flatMap(({ timeoutSeconds }) => timeoutSeconds ?? []);
     const renewals = histories.map(({ entry: { folder, lease }, holder, timeoutSeconds }, index) => {
       if (timeoutSeconds === undefined) return [folder, index === histories.length - 1 && lastBackupMs];

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { unconditional } from '../target.ts';
 import { MemoryTarget } from '../testing/memory-target.ts';
-import { change, claim, EMPTY_RECORD, encodeRecord } from './record.ts';
+import { change, claim, encodeRecord } from './record.ts';
 import { RecordStore } from './record-store.ts';
 
 function open() {
@@ -59,7 +59,7 @@ test.for([2, 9])(
   'a write that fails %i times keeps its condition, and overwrites no competing claim',
   async (times) => {
     const { target, add, epochs } = open();
-    const rival = Buffer.from(encodeRecord(claim(EMPTY_RECORD, 'ns/spot/rival', undefined)));
+    const rival = Buffer.from(encodeRecord(claim({ histories: [] }, 'ns/spot/rival')));
     let writes = 0;
     target.before = (operation, name) => {
       if (operation !== 'write') return;

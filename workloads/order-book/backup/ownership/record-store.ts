@@ -1,7 +1,7 @@
 import { CodedError } from '@sluice/kit';
 import { errors, hasCode } from '../../errors.ts';
 import { PAGE_OBJECTS, type Target, unconditional } from '../target.ts';
-import { decodeRecord, EMPTY_RECORD, encodeRecord, isClosed, type OwnershipRecord } from './record.ts';
+import { decodeRecord, encodeRecord, isClosed, type OwnershipRecord } from './record.ts';
 
 const NAME = /^ownership-(\d{10})$/;
 const GENERATIONS_KEPT = 3;
@@ -12,10 +12,6 @@ const MAX_FAILURES = 3;
 interface Generations {
   readonly oldest: number;
   readonly newest: number;
-}
-
-interface Stored extends Generations {
-  readonly record: OwnershipRecord;
 }
 
 /**
@@ -89,20 +85,18 @@ export class RecordStore {
     }
   }
 
-  private async load(): Promise<Stored> {
+  private async load(): Promise<Generations & { readonly record: OwnershipRecord }> {
     for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
-      const generations = attempt === 0 ? await this.findGenerations() : await this.listGenerations();
+      const generations = await this.findGenerations(attempt === 0);
       this.known = generations;
-      const record = generations.newest === 0 ? EMPTY_RECORD : await this.readGeneration(generations.newest);
+      const record = generations.newest === 0 ? { histories: [] } : await this.readGeneration(generations.newest);
       if (typeof record === 'object') return { ...generations, record };
       if (record === undefined) continue;
       // The damaged change may have closed any open history, so only the closed ones are still known.
       await requireStore(this.target, this.directory);
       const previous = await this.readGeneration(generations.newest - 1);
-      return {
-        ...generations,
-        record: { histories: typeof previous === 'object' ? previous.histories.filter(isClosed) : [] },
-      };
+      const histories = typeof previous === 'object' ? previous.histories.filter(isClosed) : [];
+      return { ...generations, record: { histories } };
     }
     throw this.unstable();
   }
@@ -111,15 +105,12 @@ export class RecordStore {
    * Where nothing can be deleted, a listing would grow with every renewal. Generations are deleted oldest first, so one
    * that exists and has no next one is the newest.
    */
-  private async findGenerations(): Promise<Generations> {
-    const { oldest } = this.known;
-    let { newest } = this.known;
-    if (newest - oldest < PAGE_OBJECTS) return this.listGenerations();
-    while ((await this.target.read(this.nameOf(newest + 1))) !== undefined) newest++;
-    return { oldest, newest };
-  }
-
-  private async listGenerations(): Promise<Generations> {
+  private async findGenerations(mayProbe: boolean): Promise<Generations> {
+    let { oldest, newest } = this.known;
+    if (mayProbe && newest - oldest >= PAGE_OBJECTS) {
+      while ((await this.target.read(this.nameOf(newest + 1))) !== undefined) newest++;
+      return { oldest, newest };
+    }
     const objects = (await Array.fromAsync(this.target.list(this.directory))).flat();
     const numbers = objects.flatMap(({ name }) => NAME.exec(name)?.[1] ?? []).map(Number);
     return { oldest: numbers[0] ?? 1, newest: numbers.at(-1) ?? 0 };

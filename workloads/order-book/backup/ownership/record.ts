@@ -7,7 +7,6 @@ export const OWNERSHIP_FORMAT = 1;
 /** The holder of a fence with which an order book has closed its own history, to continue on a later timeline. */
 export const LATER_TIMELINE = 'later-timeline';
 const MAX_HISTORIES = 200;
-const MAX_STANDBYS = 16;
 
 export interface OwnershipRecord {
   /** Oldest first. Several can be open, because unrelated order books may share a name and a target. */
@@ -48,8 +47,6 @@ export interface StandbyEntry {
   readonly enrolledMs?: number | undefined;
 }
 
-export const EMPTY_RECORD: OwnershipRecord = { histories: [] };
-
 export function encodeRecord({ histories }: OwnershipRecord): string {
   return JSON.stringify({ formatVersion: OWNERSHIP_FORMAT, histories });
 }
@@ -62,38 +59,22 @@ export function decodeRecord(text: string): OwnershipRecord | 'later-version' | 
 }
 
 function isEntry(value: unknown): value is HistoryEntry {
-  const {
-    folder,
-    epoch,
-    floor,
-    predecessor,
-    successor,
-    undone = [],
-    standbys,
-    fence = '',
-    promotions = [],
-  } = propertiesOf(value);
+  const { folder, predecessor = folder, undone = [], fence = '', promotions = [], ...entry } = propertiesOf(value);
   return (
-    isHistoryFolder(folder) &&
-    Number.isSafeInteger(epoch) &&
-    Number.isSafeInteger(floor) &&
-    (predecessor === undefined || isHistoryFolder(predecessor)) &&
-    (successor === undefined || isSuccessor(successor)) &&
     Array.isArray(undone) &&
-    undone.every(isHistoryFolder) &&
+    [folder, predecessor, ...undone].every(isHistoryFolder) &&
+    [entry.epoch, entry.floor].every(Number.isSafeInteger) &&
+    (entry.successor === undefined || isSuccessor(entry.successor)) &&
     typeof fence === 'string' &&
     Array.isArray(promotions) &&
-    Array.isArray(standbys) &&
-    standbys.every((standby) => typeof propertiesOf(standby).id === 'string')
+    Array.isArray(entry.standbys) &&
+    entry.standbys.every((standby) => typeof propertiesOf(standby).id === 'string')
   );
 }
 
-export function entryOf({ histories }: OwnershipRecord, folder: string): HistoryEntry | undefined {
-  return histories.find((entry) => entry.folder === folder);
-}
-
-export function newEntry(folder: string): HistoryEntry {
-  return { folder, epoch: 0, floor: 0, standbys: [] };
+/** Returns an unclaimed entry if the record has none. */
+export function entryOf({ histories }: OwnershipRecord, folder: string): HistoryEntry {
+  return histories.find((entry) => entry.folder === folder) ?? { folder, epoch: 0, floor: 0, standbys: [] };
 }
 
 export function isClaimed(entry: HistoryEntry | undefined): boolean {
@@ -106,7 +87,7 @@ export function newestEntry({ histories }: OwnershipRecord): HistoryEntry | unde
 }
 
 /** Records the writer of `folder`, unless it is recorded already. */
-export function claim(record: OwnershipRecord, folder: string, predecessor: string | undefined): OwnershipRecord {
+export function claim(record: OwnershipRecord, folder: string, predecessor?: string): OwnershipRecord {
   const epoch = (newestEntry(record)?.epoch ?? 0) + 1;
   return change(record, folder, (entry) =>
     isClaimed(entry) ? {} : { epoch, predecessor: entry.predecessor ?? predecessor },
@@ -122,40 +103,13 @@ export function isConfirmed(standby: StandbyEntry | undefined): boolean {
   return standby?.isAcknowledged === true && standby.enrolledMs !== undefined;
 }
 
-export function enroll(record: OwnershipRecord, folder: string, id: string, enrolledMs: number): OwnershipRecord {
-  return change(record, folder, ({ standbys }) => {
-    const isAcknowledged = standbys.some((standby) => standby.id === id && isConfirmed(standby));
-    const others = standbys.filter((standby) => standby.id !== id);
-    return { standbys: [...others, { id, isAcknowledged, enrolledMs }].slice(-MAX_STANDBYS) };
-  });
-}
-
-/** Records who has replaced the writer of `folder`, or that this was undone. The floor never decreases. */
-export function setSuccessor(
-  record: OwnershipRecord,
-  folder: string,
-  successor: Successor | undefined,
-  floor: number,
-): OwnershipRecord {
-  return change(record, folder, (entry) => ({ successor, floor: Math.max(entry.floor, floor) }));
-}
-
-export function addUndone(record: OwnershipRecord, folder: string, histories: readonly string[]): OwnershipRecord {
-  return change(record, folder, ({ undone = [] }) => ({ undone: [...new Set([...undone, ...histories])] }));
-}
-
-export function setPredecessor(record: OwnershipRecord, folder: string, predecessor: string): OwnershipRecord {
-  return change(record, folder, () => ({ predecessor }));
-}
-
 export function change(
   record: OwnershipRecord,
   folder: string,
   changesOf: (entry: HistoryEntry) => Partial<HistoryEntry>,
 ): OwnershipRecord {
-  const existing = entryOf(record, folder);
-  const entry = existing ?? newEntry(folder);
+  const entry = entryOf(record, folder);
   const changed = { ...entry, ...changesOf(entry) };
-  if (existing === undefined) return { histories: [...record.histories, changed].slice(-MAX_HISTORIES) };
-  return { histories: record.histories.map((one) => (one === existing ? changed : one)) };
+  if (!record.histories.includes(entry)) return { histories: [...record.histories, changed].slice(-MAX_HISTORIES) };
+  return { histories: record.histories.map((one) => (one === entry ? changed : one)) };
 }

@@ -1,63 +1,50 @@
-import type { Successor } from '@sluice/contract';
 import type { Archive } from '../archive.ts';
-import { type FenceState, isPromotion } from '../fencing/fence.ts';
+import type { FenceState } from '../fencing/fence.ts';
 import { nextTimeline } from '../histories.ts';
-import { type HistoryEntry, isClaimed } from './record.ts';
+import { isClaimed } from './record.ts';
 
 /** One history of an order book, and how the next one follows from it. */
-export interface Link {
-  readonly archive: Archive;
-  readonly fence: FenceState;
-  readonly entry: HistoryEntry;
+export interface Link extends FenceState {
   /**
    * `promotion`: another order book has replaced the writer. It is also set on the last link if that one is not named yet.
    * `timeline`: the writer has started a later timeline. `recreation`: an OrderBook with another UID has the data now.
    */
   readonly endsWith: 'promotion' | 'timeline' | 'recreation' | undefined;
-  readonly successor: Successor | undefined;
 }
 
 /** A standby, whose own promotion does not end a history for it. */
 export interface Follower {
+  /** Identifies the standby in the fence, across restarts. */
   readonly recoveryId: string;
+  /** The directory to which it backs up after its promotion. */
   readonly ownFolder: string;
+  /** Identifies the standby and its target in the ownership record. A replica of the target has another ID. */
+  readonly enrollmentId?: string;
+  readonly removedFence?: string | undefined;
 }
 
 /** How long the former backup pod may go on after the first snapshot of a recreated order book, including clock skew. */
 const OVERLAP_MS = 60_000;
 
 /** Follows an order book from `start` to its current history, which is the last link. It needs no encryption key. */
-export async function successionOf(start: Archive, follower?: Follower): Promise<[...Link[], Link]> {
-  const earlier: Link[] = [];
-  for (let archive = start; ; ) {
-    const { link, next } = await inspect(archive, follower);
-    // An interrupted undo leaves two histories that name each other.
-    const isCycle = earlier.some((one) => one.archive.path === next?.path);
-    if (next === undefined || isCycle) return [...earlier, link];
-    earlier.push(link);
-    archive = next;
+export async function successionOf(start: Archive, follower?: Follower): Promise<Link[]> {
+  const links: Link[] = [];
+  // An interrupted undo leaves two histories that name each other.
+  const isVisited = ({ path }: Archive): boolean => links.some((link) => link.archive.path === path);
+  for (let archive: Archive | undefined = start; archive !== undefined && !isVisited(archive); ) {
+    const state: FenceState = await archive.fence.inspect(follower?.removedFence);
+    const { holder, successor } = state;
+    const isHeld = follower !== undefined && holder === follower.recoveryId;
+    if (state.isReplaced && !isHeld && (holder !== undefined || successor?.folder !== follower?.ownFolder)) {
+      links.push({ ...state, endsWith: 'promotion' });
+      archive = successor && start.other(successor.folder);
+      continue;
+    }
+    const timeline: string | undefined = isHeld ? undefined : nextTimeline(archive.history, await archive.siblings());
+    archive = timeline === undefined ? await recreationOf(archive, follower) : archive.sibling(timeline);
+    links.push({ ...state, endsWith: archive && (timeline === undefined ? 'recreation' : 'timeline') });
   }
-}
-
-export function lastOf(links: readonly [...Link[], Link]): Link {
-  return links[links.length - 1] as Link;
-}
-
-async function inspect(
-  archive: Archive,
-  follower: Follower | undefined,
-): Promise<{ readonly link: Link; readonly next: Archive | undefined }> {
-  const fence = await archive.fence.inspect();
-  const { entry, successor } = fence;
-  const link = { archive, fence, entry, endsWith: undefined, successor: undefined };
-  const isHeld = follower !== undefined && fence.holder === follower.recoveryId;
-  const isReplaced = isPromotion(fence.holder) || (successor !== undefined && successor.folder !== follower?.ownFolder);
-  if (isReplaced && !isHeld)
-    return { link: { ...link, endsWith: 'promotion', successor }, next: successor && archive.other(successor.folder) };
-  const timeline = isHeld ? undefined : nextTimeline(archive.history, await archive.siblings());
-  if (timeline !== undefined) return { link: { ...link, endsWith: 'timeline' }, next: archive.sibling(timeline) };
-  const recreated = await recreationOf(archive, follower);
-  return { link: { ...link, endsWith: recreated && 'recreation' }, next: recreated };
+  return links;
 }
 
 /** Returns the history that has continued the data of `archive`. A copy that runs beside its original does not count. */

@@ -1,6 +1,6 @@
 import type { Clock } from '@sluice/runtime/clock';
 import type { Archive } from '../archive.ts';
-import type { LegacyState } from './legacy-objects.ts';
+import type { Lineage } from '../fencing/inspect-lineage.ts';
 import {
   change,
   claim,
@@ -8,8 +8,8 @@ import {
   type HistoryEntry,
   isClaimed,
   isClosed,
+  isConfirmed,
   type OwnershipRecord,
-  type StandbyEntry,
 } from './record.ts';
 import type { RecordStore } from './record-store.ts';
 
@@ -17,16 +17,6 @@ import type { RecordStore } from './record-store.ts';
 const REWRITE_MS = 6 * 3_600_000;
 /** A standby that has not enrolled for this long is retired. If it returns, it is unconfirmed until it is acknowledged. */
 const RETIRED_MS = 3_600_000;
-
-export interface WriterState {
-  /** The current history, and the open ones that the data belonged to before. */
-  readonly open: readonly { readonly archive: Archive; readonly entry: HistoryEntry }[];
-  /** The history that the data belonged to last. */
-  readonly predecessor: string | undefined;
-  readonly hasStandby: boolean;
-  /** The fence timeout that every member enforces, even after a restart. Undefined unless all of them report one. */
-  readonly timeoutSeconds: number | undefined;
-}
 
 /** Keeps the ownership record current for the history that this order book writes, and renews its lease. */
 export class RecordWriter {
@@ -54,30 +44,24 @@ export class RecordWriter {
     this.releases++;
   }
 
-  async maintain({ open, predecessor, hasStandby, timeoutSeconds }: WriterState): Promise<void> {
+  /** Claims the history, records the timeout that the members enforce, and then acknowledges the standbys. */
+  async maintain({ all }: Lineage, predecessor: string | undefined, timeoutSeconds: number | undefined): Promise<void> {
     const { archive, clock } = this;
-    const acknowledge = (standby: StandbyEntry): StandbyEntry[] => {
-      const { enrolledMs, isAcknowledged } = standby;
-      if (enrolledMs === undefined) return [{ ...standby, isAcknowledged: false }];
-      if (clock.now() - enrolledMs > RETIRED_MS) return [];
-      return [{ ...standby, isAcknowledged: isAcknowledged || (hasStandby && timeoutSeconds !== undefined) }];
-    };
-    const changesOf = ({ lease, standbys }: HistoryEntry, legacy?: LegacyState): Partial<HistoryEntry> => ({
-      lease: {
-        renewedMs: lease?.renewedMs ?? 0,
-        timeoutSeconds: hasStandby ? (timeoutSeconds ?? (lease ?? legacy)?.timeoutSeconds) : undefined,
-      },
-      standbys: standbys.flatMap(acknowledge),
-      isLost: undefined,
-    });
-    const claimed = (latest: OwnershipRecord): OwnershipRecord =>
-      claim(this.withLostEntries(latest, archive.ownership), archive.path, predecessor);
-    let record = await archive.ownership.update(claimed);
-    for (const { archive: history, entry } of open) {
+    const hasStandby = all.some((one) => one.hasStandby);
+    const canAcknowledge = hasStandby && timeoutSeconds !== undefined;
+    let record = await archive.ownership.update((latest) =>
+      claim(this.withLostEntries(latest, archive.ownership), archive.path, predecessor),
+    );
+    for (const { archive: history, entry, timeoutSeconds: recorded } of all.filter(({ holder }) => !holder)) {
       // An entry that has just been written again after a loss waits for the next check, which knows its standbys.
-      const wasLost = entry.lease === undefined && entryOf(record, entry.folder)?.lease !== undefined;
-      if (wasLost || JSON.stringify({ ...entry, ...changesOf(entry) }) === JSON.stringify(entry)) continue;
-      await history.fence.update(changesOf);
+      if (entry.lease === undefined && entryOf(record, entry.folder).lease !== undefined) continue;
+      await history.fence.update(({ lease = { renewedMs: 0, timeoutSeconds: recorded }, standbys }) => ({
+        lease: { ...lease, timeoutSeconds: hasStandby ? (timeoutSeconds ?? lease.timeoutSeconds) : undefined },
+        standbys: standbys
+          .filter(({ enrolledMs = clock.now() }) => clock.now() - enrolledMs <= RETIRED_MS)
+          .map((one) => ({ ...one, isAcknowledged: isConfirmed(one) || (canAcknowledge && 'enrolledMs' in one) })),
+        isLost: undefined,
+      }));
       record = await archive.ownership.read();
     }
     // After a promotion from another namespace or name, that name's record is what stops the former primary.
@@ -93,15 +77,15 @@ export class RecordWriter {
   }
 
   /**
-   * Renews the lease of the current history and of the `earlier` open ones, from which a standby could take over too.
+   * Renews the lease of the `open` histories of the data, from each of which a standby could take over.
    * Resolves to the recorded lease, or to undefined if a history is closed or lost, or the members are paused.
    */
-  async renew(earlier: readonly Archive[]): Promise<HistoryEntry['lease']> {
+  async renew(open: readonly Archive[]): Promise<HistoryEntry['lease']> {
     const { archive, clock, releases } = this;
     const startMs = clock.monotonic();
     const renewedMs = clock.now();
-    const isRenewable = (entry: HistoryEntry | undefined): boolean => {
-      if (entry?.lease === undefined || isClosed(entry)) return false;
+    const isRenewable = (entry: HistoryEntry): boolean => {
+      if (entry.lease === undefined || isClosed(entry)) return false;
       return entry.folder !== archive.path || (isClaimed(entry) && entry.stop?.hasEnded !== false);
     };
     const firstRead = new Map<string, number | undefined>();
@@ -112,12 +96,12 @@ export class RecordWriter {
         return lease?.renewedMs === firstRead.get(path) ? { lease: { ...lease, renewedMs } } : {};
       });
     let lease: HistoryEntry['lease'];
-    for (const [store, histories] of Map.groupBy([archive, ...earlier], ({ ownership }) => ownership)) {
+    for (const [store, histories] of Map.groupBy(open, ({ ownership }) => ownership)) {
       const isOpen = (record: OwnershipRecord): boolean =>
         histories.every(({ path }) => isRenewable(entryOf(record, path)));
       const stored = await store.update((record) => (isOpen(record) ? histories.reduce(renewed, record) : record));
       if (!isOpen(stored)) return undefined;
-      lease ??= entryOf(stored, archive.path)?.lease;
+      if (store === archive.ownership) lease = entryOf(stored, archive.path).lease;
     }
     if (releases === this.releases) this.heldUntilMs = startMs + 1_000 * (lease?.timeoutSeconds ?? 0);
     return lease;

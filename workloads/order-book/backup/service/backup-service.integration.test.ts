@@ -20,7 +20,6 @@ import { parseSymbols } from '../../service/symbols.ts';
 import { Archive } from '../archive.ts';
 import { FolderTarget } from '../folder-target.ts';
 import { backupMetrics } from '../metrics.ts';
-import { enroll } from '../ownership/record.ts';
 import { recover } from '../recover.ts';
 import { restore } from '../restore.ts';
 import { encryptionKey } from '../seal.ts';
@@ -204,7 +203,7 @@ test('a member receives the renewal of its lease over its peer port', async () =
   pods.leases.annotate('spot-leader', quorumKeys.backup, 'spot-backup');
   const keys = async () => ({ current: undefined, all: [] });
   const archive = new Archive({ target: new MemoryTarget(), folder: 'ns/spot/1/', keys });
-  await archive.ownership.update((record) => enroll(record, archive.path, 'standby', systemClock.now()));
+  await archive.fence.enroll('standby', systemClock.now());
   service = startService(pods, archive);
   await vi.waitFor(() => expect(renewals).toContain(60), 60_000);
 }, 90_000);

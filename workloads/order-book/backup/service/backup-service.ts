@@ -83,7 +83,6 @@ export class BackupService {
   /** The last check in the Lease. Its histories outlive the members' volumes. */
   private lastCheck: FenceCheck | undefined;
   private directives: ValuesOf<typeof backupDirectives> = backupDirectives.decode({});
-  private isClosing = false;
   private isFollowing = false;
   /** Whether a client waits for a command that no upload has taken yet, and whether `expedite` is running. */
   private isAwaited = false;
@@ -182,7 +181,7 @@ export class BackupService {
 
   private async ship(): Promise<void> {
     // The history is complete, and an upload would report its closing as a failure.
-    if (this.isClosing) return;
+    if (this.directives.close === this.options.archive.history) return;
     if (this.archiver !== undefined) {
       await this.archiver.flush();
       // Members whose log may not continue the backups must not take the sequence number for one of their own.
@@ -282,8 +281,7 @@ export class BackupService {
     this.members = await leases.members();
     this.reportedMs = clock.monotonic();
     this.directives = backupDirectives.decode(annotations);
-    const { requests = [], restoreCheck, close } = this.directives;
-    this.isClosing = close === archive.history;
+    const { requests = [], restoreCheck } = this.directives;
     this.lastCheck = backupReport.decode(annotations).fenceCheck ?? this.lastCheck;
     this.leader.observe(this.members, requests);
     if (this.archiver !== undefined) this.compare(this.archiver);
@@ -298,12 +296,11 @@ export class BackupService {
   }
 
   private async checkFences(): Promise<void> {
-    const { members, lastCheck, isClosing, fences } = this;
-    const { mayUndo, ignoredHistory, removedFence } = this.directives;
+    const { members, lastCheck, fences } = this;
     const lineage = [...(lastCheck?.folders ?? []), ...(members.lineage ?? [])];
     // The undo of a promotion restores a snapshot, which must not wait for the next housekeeping pass.
     if (fences.isHistoryLost) await this.archiver?.audit();
-    const questions = { ...members, lineage, lastCheck, isClosing, mayUndo, ignoredHistory, removedFence };
+    const questions = { ...this.directives, ...members, lineage, lastCheck };
     if (await fences.check(questions)) this.hasNews = true;
     if (fences.recordProblem !== undefined) throw fences.recordProblem;
   }

@@ -6,7 +6,7 @@ import { CodedError } from '@sluice/kit';
 import { errors, hasCode } from '../../errors.ts';
 import { disk } from '../../log/journal/disk.ts';
 import type { Archive } from '../archive.ts';
-import { admitFirstStart, ConflictError } from '../ownership/first-start.ts';
+import { admitFirstStart } from '../ownership/first-start.ts';
 import { entryOf, isClaimed, newestEntry } from '../ownership/record.ts';
 import type { StandaloneLocation } from './flags.ts';
 
@@ -80,7 +80,7 @@ export async function claimHistory(own: Archive, directory: string): Promise<voi
   await requireOriginEnded();
   if (origin) await requireKey(own.sibling(origin));
   await admitFirstStart(own, { bootstrappedFrom: origin }).catch((error) => {
-    throw error instanceof ConflictError ? outdated(own, directory, posix.basename(error.conflict.folder)) : error;
+    throw error.conflict === undefined ? error : outdated(own, directory, posix.basename(error.conflict.folder));
   });
   // The former writer may have acknowledged a withdrawal just before it could see the claim.
   await requireOriginEnded();

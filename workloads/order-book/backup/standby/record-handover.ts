@@ -4,32 +4,18 @@ import type { Archive } from '../archive.ts';
 import { previousTimeline } from '../histories.ts';
 import { type Restored, restore } from '../restore.ts';
 
-export interface RecordHandoverOptions {
-  readonly log: Logger;
-  /** The history to which this order book backs up after its promotion. */
-  readonly own: Archive;
-  /** The data directory that the promotion creates. */
-  readonly directory: string;
-}
-
 /**
- * Resolves to the result of `untilPromoted`. If this standby is a demoted primary, it also records where it stopped and
- * where it takes over, so that its streams can continue; see publishing/publisher.ts. Unreadable backups of the demoted
- * book never prevent a promotion.
+ * Resolves to the result of `promote`. If the standby is a demoted primary, whose next history is `own`, it also records
+ * in `directory` where it stopped and where it takes over, so that its streams can continue; see
+ * publishing/publisher.ts. Unreadable backups of the demoted book never prevent a promotion.
  */
-export async function recordHandover(
-  { log, own, directory }: RecordHandoverOptions,
-  untilPromoted: () => Promise<Restored>,
-): Promise<Restored> {
+export async function recordHandover(own: Archive, directory: string, log: Logger, promote: () => Promise<Restored>) {
   // The first attempt precedes the promotion, so that it neither delays it nor holds two order books in memory.
-  const firstAttempt = await demotionOf(own).catch(() => 'failed' as const);
-  const restored = await untilPromoted();
-  let demoted: BookPosition | undefined;
-  try {
-    demoted = firstAttempt === 'failed' ? await demotionOf(own) : firstAttempt;
-  } catch (error) {
-    log.warn({ err: error }, 'cannot read the backups from before the demotion; publishing may stop with a gap');
-  }
+  const firstAttempt = demotionOf(own);
+  await Promise.allSettled([firstAttempt]);
+  const restored = await promote();
+  const warning = 'cannot read the backups from before the demotion; publishing may stop with a gap';
+  const demoted = await firstAttempt.catch(() => demotionOf(own)).catch((err) => void log.warn({ err }, warning));
   await writeHandover(directory, demoted && { demoted, promoted: bookPositionOf(restored.exchange) });
   return restored;
 }

@@ -1,14 +1,10 @@
-import { type DataShape, isPatchApplied, leaderDirectives, leaderReport, type StandbyReport } from '@sluice/contract';
+import { isPatchApplied, leaderDirectives, leaderReport, type StandbyReport, type ValuesOf } from '@sluice/contract';
 import { type KubeClient, Lease } from '@sluice/runtime/kube';
 
-export interface StandbyDirectives {
+export interface StandbyDirectives extends ValuesOf<typeof leaderDirectives> {
   readonly isPromotionRequested: boolean;
-  readonly mayPromoteUnconfirmed?: boolean | undefined;
-  readonly isForced?: boolean | undefined;
-  readonly removedFence?: string | undefined;
   /** Whether the previous report, which may be from an earlier process, refused the request. */
   readonly wasRefused?: boolean | undefined;
-  readonly shape: DataShape | undefined;
 }
 
 /** Publishes the standby's state, and resolves to what the operator requires of it. */
@@ -32,15 +28,8 @@ export function reportToLease(
       await client.replace(Lease, { ...lease, metadata }, timeout);
     }
     // The recovery ID starts with the OrderBook's UID. A Lease from a cluster backup names an earlier UID.
-    const {
-      promote,
-      mayPromoteUnconfirmed,
-      isPromotionForced: isForced,
-      removedFence,
-      shape,
-    } = leaderDirectives.read(lease);
-    const isPromotionRequested = promote !== undefined && report.recoveryId.startsWith(`${promote}-`);
-    const wasRefused = leaderReport.read(lease).standby?.isRefused;
-    return { isPromotionRequested, mayPromoteUnconfirmed, isForced, removedFence, wasRefused, shape };
+    const directives = leaderDirectives.read(lease);
+    const isPromotionRequested = report.recoveryId.startsWith(`${directives.promote}-`);
+    return { ...directives, isPromotionRequested, wasRefused: leaderReport.read(lease).standby?.isRefused };
   };
 }

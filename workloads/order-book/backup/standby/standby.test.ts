@@ -49,7 +49,7 @@ function startStandby(uid = 'a', keys?: Keyring) {
 
 /** It is longer than a promotion waits for the lease. */
 const settle = () => rig.clock.advance(100_000);
-const holder = (archive = rig.archive()) => archive.fence.holder();
+const holder = async (archive = rig.archive()) => (await archive.fence.inspect()).holder;
 
 function ignoreConditions(): void {
   rig.target.create = (name, content) => rig.target.write(name, content).then(() => true);
@@ -179,7 +179,7 @@ test('the backup pod changes nothing in a fenced history, and continues when the
   expect(rig.book.annotations[fenceKeys.isPresent]).toBe('true');
   rig.target.heal();
   const { fence } = rig.archive();
-  await fence.remove(await fence.inspect());
+  await fence.inspect((await fence.inspect()).id);
   await settle();
   expect([rig.lease('state'), rig.book.annotations[fenceKeys.isPresent]]).toEqual(['ok', 'false']);
   expect(await rig.restored()).toBe(rig.newest);

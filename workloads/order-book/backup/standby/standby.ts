@@ -4,24 +4,22 @@ import { type Clock, pause } from '@sluice/runtime/clock';
 import type { Logger } from '@sluice/runtime/telemetry';
 import type { Archive } from '../archive.ts';
 import { checkShape } from '../check-shape.ts';
-import { continueHistory, skippedSequence } from '../continue-history.ts';
-import { backedUpMs, LeaseWatch } from '../ownership/lease.ts';
-import { enroll, isClaimed, setPredecessor, setSuccessor } from '../ownership/record.ts';
+import { continueHistory } from '../continue-history.ts';
+import { recordPromotion } from '../fencing/take-over.ts';
+import { LeaseWatch } from '../ownership/lease.ts';
+import { isClaimed } from '../ownership/record.ts';
+import type { Follower } from '../ownership/succession.ts';
 import { resultOf } from '../recover.ts';
 import { ContinuousRestore, type Restored } from '../restore.ts';
 import { type Problem, problemOf } from '../service/lease-report.ts';
-import { type Enrollment, findPrimary, type Primary } from './primary.ts';
+import { findPrimary, type Primary } from './primary.ts';
 import type { ReportStandby, StandbyDirectives } from './standby-lease.ts';
 
-export interface StandbyOptions {
+export interface StandbyOptions extends Follower {
   readonly clock: Clock;
   readonly log: Logger;
   /** The history to start from. The standby moves on to whichever continues it. */
   readonly archive: Archive;
-  /** Identifies this standby in the fence, across restarts. */
-  readonly recoveryId: string;
-  /** The directory to which this order book backs up after its promotion. */
-  readonly ownFolder: string;
   readonly report: ReportStandby;
 }
 
@@ -36,8 +34,7 @@ const ENROLL_MS = 900_000;
 
 /** Keeps a copy of an order book current from its backups until a promotion is requested. */
 export class Standby {
-  private readonly options: StandbyOptions;
-  private readonly self: Enrollment;
+  private readonly options: StandbyOptions & { readonly enrollmentId: string };
   private archive: Archive;
   private copy: ContinuousRestore;
   private position: RecoveryResult | undefined;
@@ -51,10 +48,8 @@ export class Standby {
   private request: 'none' | 'requested' | 'refused' = 'none';
 
   constructor(options: StandbyOptions) {
-    this.options = options;
-    const { archive, recoveryId, ownFolder } = options;
-    const id = `${recoveryId}-${hash('sha256', archive.description).slice(0, 8)}`;
-    this.self = { id, recoveryId, ownFolder };
+    const targetId = hash('sha256', options.archive.description).slice(0, 8);
+    this.options = { ...options, enrollmentId: `${options.recoveryId}-${targetId}` };
     this.archive = options.archive;
     this.lease = new LeaseWatch(options.clock);
     this.copy = new ContinuousRestore(options.archive);
@@ -82,13 +77,18 @@ export class Standby {
 
   /** Resolves to the final state if the standby is promoted. */
   private async step(directives: StandbyDirectives): Promise<Restored | undefined> {
-    const { isPromotionRequested, mayPromoteUnconfirmed = false, isForced = false, shape } = directives;
+    const {
+      isPromotionRequested,
+      mayPromoteUnconfirmed = false,
+      isPromotionForced: isForced = false,
+      shape,
+    } = directives;
     const { log, recoveryId } = this.options;
     let primary = await this.findPrimary(directives);
     // A promotion that has written a fence must finish, even if the request was withdrawn.
     if (primary.unfenced.length === primary.open.length) {
       this.hasFence = false;
-      const lease = this.lease.observe(primary.states, await backedUpMs(primary.source));
+      const lease = await this.lease.observe(primary.open, primary.source);
       // Catch up first, so that a standby that cannot take over does not stop the primary.
       await this.follow(primary, shape);
       if (!isPromotionRequested || !(primary.isConfirmed || mayPromoteUnconfirmed)) return undefined;
@@ -101,9 +101,9 @@ export class Standby {
       // The primary may have started a timeline since the first fence. Once fenced, it would never upload a snapshot.
       await this.copy.catchUp();
     }
-    for (const { fence, description } of primary.unfenced) {
-      if (!(await fence.acquire(recoveryId))) return undefined;
-      log.info({ backups: description }, 'fenced the primary');
+    for (const { archive } of primary.unfenced) {
+      if (!(await archive.fence.acquire(recoveryId))) return undefined;
+      log.info({ backups: archive.description }, 'fenced the primary');
     }
     this.hasFence = true;
     // The lease may have been renewed just before the fence.
@@ -115,8 +115,12 @@ export class Standby {
     const { archive: start } = this.options;
     // Without its record, the first history no longer leads to the one that this process has reached.
     const isRecorded = isClaimed((await start.fence.inspect()).entry);
-    const primary = await findPrimary(isRecorded ? start : this.archive, this.self, directives);
-    this.moveTo(primary.source);
+    const primary = await findPrimary(isRecorded ? start : this.archive, this.options, directives);
+    if (primary.source.path === this.archive.path) return primary;
+    this.archive = primary.source;
+    this.copy = new ContinuousRestore(primary.source);
+    this.position = undefined;
+    this.verifiedMs = Number.NEGATIVE_INFINITY;
     return primary;
   }
 
@@ -125,17 +129,9 @@ export class Standby {
     return !this.isConfirmed && isRecent && !this.hasFence;
   }
 
-  private moveTo(archive: Archive): void {
-    if (archive.path === this.archive.path) return;
-    this.archive = archive;
-    this.copy = new ContinuousRestore(archive);
-    this.position = undefined;
-    this.verifiedMs = Number.NEGATIVE_INFINITY;
-  }
-
   private async follow({ isEnrolled, isConfirmed }: Primary, shape: DataShape | undefined): Promise<void> {
-    const { clock, log } = this.options;
-    const { archive, self } = this;
+    const { clock, log, enrollmentId } = this.options;
+    const { archive } = this;
     const restored = await this.copy.catchUp();
     const position = resultOf(archive, restored);
     if (this.position === undefined)
@@ -144,40 +140,25 @@ export class Standby {
     this.isConfirmed = isConfirmed;
     if (shape !== undefined) checkShape(restored.exchange, shape);
     if (isEnrolled && clock.monotonic() - this.verifiedMs < ENROLL_MS) return;
-    await archive.ownership.verifyTarget();
-    await archive.fence.notifyLegacyWriter('fence-probe');
-    const nowMs = clock.now();
-    await archive.ownership.update((record) => enroll(record, archive.path, self.id, nowMs));
+    await archive.fence.enroll(enrollmentId, clock.now());
     this.verifiedMs = clock.monotonic();
     if (!isEnrolled) this.enrolledMs = this.verifiedMs;
   }
 
   /** Resolves to undefined while the primary may still accept commands. */
   private async takeOver(primary: Primary, isForced: boolean): Promise<Restored | undefined> {
-    const { source, open, states } = primary;
-    const { ownFolder, recoveryId } = this.options;
-    const lease = this.lease.observe(states, await backedUpMs(source));
-    const restored = { ...(await this.copy.catchUp()), history: source.history };
-    const { sequence } = restored.exchange;
-    const isOrderly = hasStopped(primary, sequence);
-    const prefersAvailability = isForced && states.every(({ timeoutSeconds }) => timeoutSeconds === 0);
+    const { source, open } = primary;
+    const lease = await this.lease.observe(open, source);
+    const restored = await this.copy.catchUp();
+    const lastArchived = restored.exchange.sequence;
+    const isOrderly = hasStopped(primary, lastArchived);
+    const prefersAvailability = isForced && open.every(({ timeoutSeconds }) => timeoutSeconds === 0);
     if (lease !== 'expired' && !isOrderly && !prefersAvailability) return undefined;
-    await source.fence.recordPromotion(recoveryId);
-    const { entry, promotions } = await source.fence.inspect();
-    const isGapless = isOrderly && promotions === 1 && entry.floor <= sequence;
-    const unarchived = isGapless ? undefined : { floor: entry.floor, promotions: promotions - 1 };
-    const successor = { folder: ownFolder, sequence };
-    const floor = unarchived === undefined ? sequence : skippedSequence(sequence, unarchived);
-    for (const { fence, ownership, path } of open) {
-      await ownership.update((record) => setSuccessor(record, path, successor, floor));
-      await fence.nameSuccessor(successor);
-    }
-    await source.other(ownFolder).ownership.update((record) => setPredecessor(record, ownFolder, source.path));
+    const unarchived = await recordPromotion(this.options, primary, lastArchived, isOrderly);
     // An order book that was restored from the source may have claimed it before the record named this one.
-    const { unfenced } = await this.findPrimary({ isPromotionRequested: true, shape: undefined });
-    if (unfenced.length > 0) return undefined;
+    if ((await this.findPrimary({ isPromotionRequested: true })).unfenced.length > 0) return undefined;
     continueHistory(restored.exchange, { unarchived });
-    return { ...restored, sequence };
+    return { ...restored, history: source.history, sequence: lastArchived };
   }
 
   private async report(): Promise<StandbyDirectives> {
@@ -198,12 +179,12 @@ export class Standby {
       return directives;
     } catch (error) {
       log.warn({ err: error }, 'cannot update the leader Lease; retrying');
-      return { isPromotionRequested: false, shape: undefined };
+      return { isPromotionRequested: false };
     }
   }
 }
 
 /** Whether all members of the primary are paused after command `sequence`. */
-function hasStopped({ states }: Primary, sequence: number | undefined): boolean {
-  return sequence !== undefined && states.at(-1)?.stoppedAt === sequence;
+function hasStopped({ open }: Primary, sequence: number | undefined): boolean {
+  return sequence !== undefined && open.at(-1)?.stoppedAt === sequence;
 }

@@ -102,9 +102,9 @@ export class User {
     await this.create(site, { ...primary.spec, bootstrap: { recovery: { ...source, standby: true } } });
   }
 
-  /** Deletes the OrderBook and its volumes, and restores its backups, or the history in `point`, under the same name. */
-  async restoreAsNewBook(site: Site, point: Partial<Recovery>): Promise<void> {
-    const { book } = site;
+  /** Deletes the OrderBook and its volumes, and restores the backups of `from`, or the history in `point`. */
+  async restoreAsNewBook(site: Site, point: Partial<Recovery>, from = site): Promise<void> {
+    const { book } = from;
     const source = book && this.recoveryOf(book, BUCKET);
     if (book === undefined || source === undefined || !(await this.remove(site, { withVolumes: true }))) return;
     await this.create(site, { ...book.spec, bootstrap: { recovery: { ...source, ...point } } });

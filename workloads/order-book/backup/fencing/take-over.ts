@@ -1,0 +1,76 @@
+import { isDeepStrictEqual } from 'node:util';
+import { CodedError } from '@sluice/kit';
+import { errors } from '../../errors.ts';
+import type { Archive } from '../archive.ts';
+import { skippedSequence } from '../continue-history.ts';
+import type { LeaseWatch } from '../ownership/lease.ts';
+import { type Follower, successionOf } from '../ownership/succession.ts';
+import type { Primary } from '../standby/primary.ts';
+import type { FenceState } from './fence.ts';
+
+// How the ownership record shows that one order book has replaced another. Each function can be repeated after a crash.
+
+/**
+ * Names `standby` as the successor of the fenced primary, whose backups end with command `lastArchived`. `isOrderly` means
+ * that the primary has paused there. Resolves to the IDs that the standby must skip, if any.
+ */
+export async function recordPromotion(standby: Follower, primary: Primary, lastArchived: number, isOrderly: boolean) {
+  const { source, open } = primary;
+  const { floor, promotions = [] } = await source.fence.update((entry) => ({
+    promotions: [...new Set(entry.promotions).add(standby.recoveryId)],
+  }));
+  const earlierPromotions = promotions.length - 1;
+  const isGapless = isOrderly && earlierPromotions === 0 && floor <= lastArchived;
+  const unarchived = isGapless ? undefined : { floor, promotions: earlierPromotions };
+  const lastUsedId = unarchived === undefined ? lastArchived : skippedSequence(lastArchived, unarchived);
+  const successor = { folder: standby.ownFolder, sequence: lastArchived };
+  for (const { archive } of open) await archive.fence.nameSuccessor(successor, lastUsedId);
+  await source.other(standby.ownFolder).fence.update(() => ({ predecessor: source.path }));
+  return unarchived;
+}
+
+/**
+ * Makes `own` the successor of the history that it was restored from. Rejects while that may still accept commands, and
+ * resolves to false if it has run since the restore. A standalone order book has no `watch`: it yields to a later claim.
+ */
+export async function replaceOriginal(own: Archive, original: FenceState, watch?: LeaseWatch): Promise<boolean> {
+  const { archive, holder } = original;
+  if (watch !== undefined && archive.isShared && holder === undefined) {
+    const lease = await watch.observe([original], archive);
+    if ((await own.fence.update(() => (lease === 'renewed' ? { isLost: true } : {}))).isLost) return false;
+    const successor = { folder: own.path, sequence: (await archive.contents()).end };
+    const closed = { fence: `${own.history}-restore`, successor };
+    const hasExpired = (entry: unknown): boolean => lease === 'expired' && isDeepStrictEqual(entry, original.entry);
+    if ((await archive.fence.update((entry) => (hasExpired(entry) ? closed : {}))).fence !== closed.fence)
+      throw new CodedError(errors.backupOwnership, `Waiting until the lease of ${archive.description} has expired.`);
+  }
+  await own.fence.update(() => ({ predecessor: archive.path }));
+  return true;
+}
+
+/**
+ * Takes the order book back for `own` from whatever has succeeded the `replaced` histories of its data. The successors
+ * are fenced in case they return, and the floor of `own` covers their order IDs. Resolves to false while they may
+ * still accept commands.
+ */
+export async function undoPromotions(own: Archive, replaced: FenceState[], watch: LeaseWatch): Promise<boolean> {
+  for (const { archive, entry, successor } of replaced) {
+    const links = (await successionOf(archive)).slice(1);
+    const later = links.map((link) => link.archive).filter(({ path }) => path !== own.path);
+    const paths = later.map(({ path }) => path);
+    if (later.length > 0)
+      await own.fence.update(({ undone = [] }) => ({ undone: [...new Set([...undone, ...paths])] }));
+    let lastUsedId = entry.floor;
+    for (const { archive: history, entry, holder, endsWith } of links) {
+      lastUsedId = Math.max(lastUsedId, entry.floor, (await history.contents()).end);
+      if (history.path === own.path || holder !== undefined || endsWith === 'promotion') continue;
+      await history.fence.nameSuccessor({ folder: own.path, sequence: successor?.sequence ?? 0 }, lastUsedId);
+      await history.fence.acquire(`${own.history}-undo`);
+    }
+    const newest = later.at(-1);
+    const states = await Promise.all(later.map(({ fence }) => fence.inspect()));
+    if (newest !== undefined && (await watch.observe(states, newest)) !== 'expired') return false;
+    for (const { fence } of [own, archive]) await fence.nameSuccessor(undefined, lastUsedId);
+  }
+  return true;
+}
