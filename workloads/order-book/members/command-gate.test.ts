@@ -33,7 +33,7 @@ async function volumeAfter(last: Partial<GateView> = {}) {
   const clock = new VirtualClock();
   function start(sequencer = { pending: 0 }) {
     const gate = new CommandGate({ open: textsIn(folder), clock, log: createLogger('test', 'silent') });
-    gate.attach(sequencer, 1);
+    gate.attach(sequencer, { sequence: 1 });
     return gate;
   }
   const first = start();
@@ -66,7 +66,7 @@ test('a volume from before the first backup waits for a check when it returns un
   const rejections: unknown[] = [];
   for (const ownerUid of ['old', 'new']) {
     const gate = new CommandGate(options);
-    gate.attach({ pending: 0 }, 1);
+    gate.attach({ pending: 0 }, { sequence: 1 });
     await gate.observe({ ...view, ownerUid, check: undefined, mayHaveHistory: false });
     rejections.push(gate.rejection()?.code);
   }
@@ -157,7 +157,7 @@ test('an empty book serves nothing until it is admitted, even if the check fails
     clock: new VirtualClock(),
     log: createLogger('test', 'silent'),
   });
-  gate.attach({ pending: 0 }, 0);
+  gate.attach({ pending: 0 }, { sequence: 0 });
   const first = { ...view, check: undefined, mayHaveHistory: false };
   await gate.observe({ ...first, failedRequests: checked(gate).check.requests });
   gate.observeOutage();
@@ -190,6 +190,6 @@ test('a time without backups before the member has its data does not admit it', 
   const first = { ...view, check: undefined, mayHaveHistory: false };
   await gate.observe({ ...first, hasBackups: false });
   await gate.observe(first);
-  gate.attach({ pending: 0 }, 0);
+  gate.attach({ pending: 0 }, { sequence: 0 });
   expect([gate.rejection()?.code, gate.report(0).hasOwnData]).toEqual(['SLUICE_STOPPING', false]);
 });

@@ -4,6 +4,7 @@ import { CodedError } from '@sluice/kit';
 import type { Clock } from '@sluice/runtime/clock';
 import type { Logger } from '@sluice/runtime/telemetry';
 import { errors } from '../errors.ts';
+import type { Exchange } from '../exchange/exchange.ts';
 import { BOOTSTRAP_MARKER } from '../log/bootstrap-marker.ts';
 import { Clearance, type ClearanceView } from './clearance.ts';
 import { FenceLatch } from './fence-latch.ts';
@@ -57,6 +58,8 @@ export interface CommandGateOptions {
   readonly newId?: () => string;
 }
 
+type Position = Pick<Exchange, 'sequence'> & Partial<Pick<Exchange, 'lastRestore'>>;
+
 /** The request of a member that is not ready for a check yet. It is not a valid ID, so the backup pod ignores it. */
 const NOT_STARTED = 'not started';
 
@@ -99,14 +102,12 @@ export class CommandGate {
     return this.storedPause === undefined ? this.clearance.isGranted : this.isPaused;
   }
 
-  /**
-   * Call it when the member has its data, up to command `sequence`, and is about to serve. Only a check after that grants
-   * clearance.
-   */
-  attach(sequencer: { readonly pending: number }, sequence: number): void {
+  /** Call it when the member has its data and is about to serve. Only a check after that grants clearance. */
+  attach(sequencer: { readonly pending: number }, { sequence, lastRestore }: Position): void {
     // Backups may have been enabled again while the member waited for its data.
     this.clearance.revoke();
-    this.isEmpty = sequence === 0;
+    // An accepted loss of all commands has only skipped IDs.
+    this.isEmpty = sequence === (lastRestore?.toSequence === 0 ? lastRestore.sequence : 0);
     this.sequencer = sequencer;
     this.seekClearance();
   }

@@ -196,7 +196,7 @@ async function start(options: BookServiceOptions, health: Health, stopSteps: Shu
   const metrics = createBookMetrics(registry, config.symbols);
   const volume = new VolumeState(options.store.directory);
   const sequencer = createSequencer(options, store, metrics, volume);
-  options.member?.gate?.attach(sequencer, store.exchange.sequence);
+  options.member?.gate?.attach(sequencer, store.exchange);
   observeBook(metrics, store, sequencer);
   const volumeUsage = observeVolume(metrics.volumeUsed, options.store.directory);
   // Only a restart, which rereads the disk, recovers a journal or outbox that has failed permanently.

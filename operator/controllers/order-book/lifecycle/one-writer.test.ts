@@ -155,6 +155,30 @@ describe('the manifest of production is applied in a second cluster', options, (
   });
 });
 
+describe('a restore under the same name in a second cluster', options, () => {
+  async function restoreBeside(isRunning: boolean) {
+    const sites = await startSites({ sharesNamespace: true });
+    const { user, east, west } = sites;
+    if (!isRunning) east.startOutage('power', 150_000);
+    await user.restoreAsNewBook(west, {}, east);
+    return sites;
+  }
+
+  test('fences the original, which does not serve when it returns', async () => {
+    const { east, west, serves, reaches } = await restoreBeside(false);
+    await serves(west);
+    await reaches(east, 'Fenced');
+  });
+
+  test('does not start from outdated data after a running original has stopped', async () => {
+    const { east, west, record, until, wait } = await restoreBeside(true);
+    await until(() => west.condition('Ready')?.message.includes('running within the last minute') === true);
+    east.startOutage('power', 900_000);
+    await wait(100);
+    expect(record.isServing(west)).toBe(false);
+  });
+});
+
 describe('stale data', options, () => {
   test.for([1, 3])('%i volumes from snapshots stop, and are offered the backups that go further', async (replicas) => {
     const { user, east, record, act, until, serves } = await startSites({ replicas });
@@ -164,6 +188,18 @@ describe('stale data', options, () => {
     expect(record.isServing(east)).toBe(false);
     expect(await followRemedy(user, east)).toBe(true);
     await serves(east);
+  });
+
+  test('an accepted loss of all commands does not start beside the promoted standby', async () => {
+    const { user, east, west, act, reaches, serves } = await startWithStandby();
+    await act(east, 'restore the volumes from snapshots');
+    await reaches(east, 'EarlierHistory');
+    await act(east, 'lose a volume');
+    await reaches(east, 'DataLost');
+    await act(west, 'promote');
+    await serves(west);
+    expect(await followRemedy(user, east)).toBe(true);
+    await reaches(east, 'EarlierHistory');
   });
 
   test('a rebuilt book that gets spec.backup after its first order stops beside its earlier history', async () => {

@@ -124,7 +124,7 @@ export class MemberProgram implements Program {
     this.isAdmitted = true;
     checkSymbols(volume.log.exchange, config.symbols);
     checkBalances(volume.log.exchange, config.balances);
-    gate.attach({ pending: 0 }, volume.log.exchange.sequence);
+    gate.attach({ pending: 0 }, volume.log.exchange);
     const beforeReport = (lease: Lease): void => {
       const error = guard.checkLate(lease);
       if (error === undefined) return;
