@@ -49,6 +49,19 @@ describe('a promotion', options, () => {
     expect(east.condition('Ready')?.reason).toBe('Fenced');
   });
 
+  test('of two standbys at once leaves one writer, which the other then follows', async () => {
+    const { user, world, east, west, record, act, reaches, until } = await startWithStandby();
+    const north = world.addSpare();
+    await user.createStandby(north);
+    await reaches(north, 'Standby');
+    await act(east, 'lose the power, and promote both standbys', 1);
+    await until(() => record.isServing(west) || record.isServing(north));
+    const loser = record.isServing(west) ? north : west;
+    await reaches(loser, 'AlreadyPromoted');
+    await act(loser, 'withdraw all requests');
+    await reaches(loser, 'Standby');
+  });
+
   test('does not wait for a primary that failed five minutes ago', async () => {
     const { east, west, record, act, until, wait } = await startWithStandby();
     east.startOutage('power', 900_000);

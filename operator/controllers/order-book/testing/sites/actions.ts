@@ -64,6 +64,17 @@ async function changePrefix(user: User, site: Site): Promise<boolean> {
   return user.edit(site, (spec) => ({ ...spec, backup: { ...user.backup, ...spec.backup, target } }));
 }
 
+/** The manual has the user make sure that a primary is stopped before an unconfirmed standby is forced. */
+async function forceIfConfirmed(user: User, site: Site): Promise<void> {
+  if (['Standby', 'StandbyStale', 'PromotionRefused'].includes(site.condition('Ready')?.reason ?? ''))
+    await user.forcePromotion(site);
+}
+
+async function promoteSpare(user: User, isForced: boolean): Promise<void> {
+  const { spare } = user.world;
+  if (spare !== undefined) await (isForced ? forceIfConfirmed(user, spare) : user.request(spare, standbyKeys.promote));
+}
+
 /** Git holds the last manifest of the site, with or without its `spec.bootstrap`. */
 function applyOldManifest(user: User, site: Site, amount: number): Promise<void> {
   return amount < 0.75 ? user.reapply(site) : user.reapply(site, ({ bootstrap: _, ...spec }) => spec);
@@ -74,11 +85,7 @@ export const actions = {
   'restore in place': (user, site, amount) => user.restore(site, archivedSequence(site, amount)),
   'restore to a mistyped sequence number': (user, site) => user.restore(site, 99_999_999_999_999),
   promote: (user, site) => user.request(site, standbyKeys.promote),
-  // The manual has the user make sure that a primary is stopped before an unconfirmed standby is forced.
-  'force the promotion': async (user, site) => {
-    if (['Standby', 'StandbyStale', 'PromotionRefused'].includes(site.condition('Ready')?.reason ?? ''))
-      await user.forcePromotion(site);
-  },
+  'force the promotion': forceIfConfirmed,
   'cut off the backup target, and promote': async (user, site, amount) => {
     site.startOutage('target', 600_000 * amount);
     await user.request(user.world.other(site), standbyKeys.promote);
@@ -135,6 +142,7 @@ export const actions = {
     const standby = user.world.other(site).book;
     const isPromoting = standby !== undefined && bookRequests.read(standby).promote === currentHistory(standby);
     if (key === undefined || isPromoting || user.world.record.isReplaced(site)) return;
+    if (user.world.spare?.book !== undefined) return;
     if (await user.remove(user.world.other(site), { withVolumes: true })) await user.annotate(site, { [key]: value });
   },
   // The manual changes the standby first. The user sometimes forgets it.
@@ -207,6 +215,18 @@ export const actions = {
   },
   'create the standby': (user, site) => user.createStandby(site),
   'create the standby on a replica bucket': (user, site) => user.createStandby(site, REPLICA_BUCKET),
+  'create a second standby': (user) => user.createStandby(user.world.addSpare()),
+  'promote the second standby': (user, _, amount) => promoteSpare(user, amount < 0.5),
+  'lose the power, and promote both standbys': async (user, site, amount) => {
+    site.startOutage('power', 200_000 * amount);
+    await user.request(user.world.other(site), standbyKeys.promote);
+    await promoteSpare(user, false);
+  },
+  'force the promotion of both standbys': async (user, site, amount) => {
+    await forceIfConfirmed(user, user.world.other(site));
+    await user.world.until(() => false, 100 * amount ** 3);
+    await promoteSpare(user, true);
+  },
   'delete a pod': (_, site, amount) => remove(site, Pod, choose(site.model.objects(Pod), amount)),
   'crash a container': async (_, site, amount) => {
     const pod = choose(site.model.objects(Pod), amount);

@@ -79,7 +79,8 @@ export async function recoverProgram(process: Process, volume: Volume, isStandby
   }
   volume.restored = { recoveryId, result, snapshot: encodeExchange(restored.exchange) };
   if (!isStandby && !isInPlace) volume.texts.set(BOOTSTRAP_MARKER, 'true');
-  process.site.world.record.restored(process.site, { history: result.uid, isPromotion: isStandby });
+  const { site, store } = process;
+  site.world.record.restored(site, { history: result.uid, store, sequence: result.sequence, isPromotion: isStandby });
   return result;
 }
 

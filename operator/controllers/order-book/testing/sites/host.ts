@@ -2,7 +2,7 @@ import type { KubeClient, KubeObject, ObjectKey } from '@sluice/runtime';
 import type { Clock, Random } from '@sluice/runtime/clock';
 import type { ApiServerModel, ModelWrite } from '@sluice/runtime/testing';
 import type { Log, Sidecars, Volume } from './raft.ts';
-import type { Stores } from './stores.ts';
+import type { Store, Stores } from './stores.ts';
 
 export const BOOK = 'spot';
 
@@ -43,10 +43,13 @@ export interface Host {
 /** What an init container has restored. */
 export interface Restore {
   readonly history: string;
+  readonly store: Store;
+  /** The last command that it has taken from the backups. */
+  readonly sequence: number;
   readonly isPromotion: boolean;
 }
 
-/** What both sites share. */
+/** What all sites share. */
 export interface Environment {
   readonly clock: Clock;
   readonly random: Random;

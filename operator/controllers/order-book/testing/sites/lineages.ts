@@ -1,4 +1,4 @@
-import type { Environment } from './host.ts';
+import type { Environment, Restore } from './host.ts';
 import type { Log } from './raft.ts';
 import type { Site } from './site.ts';
 import { lastCommandIn } from './stores.ts';
@@ -23,6 +23,8 @@ export class Lineages {
   private readonly bySite = new Map<Site, Lineage>();
   /** The UIDs of the OrderBooks that have acknowledged an order. */
   private readonly servedUids = new Set<string | undefined>();
+  /** The log that has acknowledged the latest order of each order book. */
+  private readonly latest = new Map<Lineage | undefined, Log>();
 
   constructor(world: Pick<Environment, 'stores'>) {
     this.world = world;
@@ -56,6 +58,25 @@ export class Lineages {
     this.byLog.set(log, lineage);
     this.bySite.set(site, lineage);
     this.servedUids.add(site.book?.metadata.uid);
+    this.latest.set(lineage, log);
+  }
+
+  /** The user has given up the latest orders. */
+  forgetLatest(): void {
+    this.latest.clear();
+  }
+
+  /** Returns the last acknowledged command that the store could have restored, if the restore lacks it. */
+  lastMissingCommand({ history, store, sequence }: Restore): number | undefined {
+    const latest = this.latest.get(this.ofHistory(history));
+    if (latest === undefined) return undefined;
+    const restorable = [...(this.folders.get(latest) ?? [])].filter(
+      (one) => store.names(`${one}/snapshot-`).length > 0,
+    );
+    const archived = lastCommandIn(restorable.flatMap((folder) => namesIn(folder, store.names())));
+    const source = this.byHistory.get(history);
+    const isComplete = source === latest ? sequence >= archived : this.descendsFrom(source, latest);
+    return isComplete || archived <= latest.base ? undefined : archived;
   }
 
   /** Returns what should have kept the site's OrderBook from starting empty with its backups at `url`, or undefined if nothing could. */
@@ -79,6 +100,12 @@ export class Lineages {
   everArchived(log: Log): number {
     const names = this.world.stores.all.flatMap(({ writes }) => [...writes.keys()]);
     return lastCommandIn([...(this.folders.get(log) ?? [])].flatMap((folder) => namesIn(folder, names)));
+  }
+
+  private descendsFrom(log: Log | undefined, ancestor: Log): boolean {
+    return (
+      log === ancestor || (log?.source !== undefined && this.descendsFrom(this.byHistory.get(log.source), ancestor))
+    );
   }
 }
 

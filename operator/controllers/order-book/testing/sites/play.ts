@@ -22,8 +22,7 @@ export async function perform({ setup, steps }: Script): Promise<User> {
     record.fail('the primary did not start');
   for (const { action, at, amount = 0, waitS } of steps) {
     if (record.failure !== undefined) break;
-    const primary = record.lastWriter ?? east;
-    const site = at === 'primary' ? primary : world.other(primary);
+    const site = at === 'primary' ? world.primary : world.other(world.primary);
     record.note(`> ${site.name}: ${action}`);
     await actions[action](user, site, amount);
     await world.until(() => false, waitS);
@@ -56,7 +55,7 @@ function isStandby(site: Site): boolean {
 
 function isSettled(world: World): boolean {
   const isSecondary = (site: Site): boolean => site.book === undefined || isStandby(site);
-  return world.sites.some((site) => isPrimary(world, site) && isSecondary(world.other(site)));
+  return world.pair.some((site) => isPrimary(world, site) && isSecondary(world.other(site)));
 }
 
 function statusText({ sites }: World): string {
@@ -82,11 +81,19 @@ async function untilSteady(world: World, seconds: number): Promise<void> {
 /** No status can report that the two sites serve unrelated order books. The user deletes one, and resolves to true. */
 async function retireUnrelated(user: User): Promise<boolean> {
   const { world } = user;
-  const { east, west, record } = world;
-  const areUnrelated = record.lineages.ofSite(east) !== record.lineages.ofSite(west);
-  if (!areUnrelated || !isPrimary(world, east) || !isPrimary(world, west)) return false;
-  record.note('the user deletes the unrelated order book at east');
-  return user.remove(east, { withVolumes: true });
+  const { pair, record } = world;
+  const areUnrelated = record.lineages.ofSite(pair[0]) !== record.lineages.ofSite(pair[1]);
+  if (!areUnrelated || !pair.every((site) => isPrimary(world, site))) return false;
+  record.note(`the user deletes the unrelated order book at ${pair[0].name}`);
+  return user.remove(pair[0], { withVolumes: true });
+}
+
+/** The user keeps the third site only as a healthy standby. Resolves to whether its order book was deleted. */
+async function retireSpare(user: User): Promise<boolean> {
+  const { spare, record } = user.world;
+  if (spare?.book === undefined || isStandby(spare)) return false;
+  record.note(`the user deletes the order book at ${spare.name}`);
+  return user.remove(spare, { withVolumes: true });
 }
 
 async function recover(user: User): Promise<void> {
@@ -95,11 +102,12 @@ async function recover(user: User): Promise<void> {
   let actedMs = clock.monotonic();
   for (let remedies = 0; record.failure === undefined; ) {
     await untilSteady(world, READ_AFTER_S);
+    if (await retireSpare(user)) continue;
     if (isSettled(world)) return;
     if (remedies === MAX_REMEDIES || clock.monotonic() - actedMs > 1_000 * PATIENCE_S)
       return record.fail(`no way out: ${statusText(world)}`);
     // Start with each site in turn, because the remedy at one site may have to wait for the other.
-    const first = remedies % 2 === 0 ? (record.lastWriter ?? world.east) : world.other(record.lastWriter ?? world.east);
+    const first = remedies % 2 === 0 ? world.primary : world.other(world.primary);
     const second = world.other(first);
     if ((await retireUnrelated(user)) || (await followRemedy(user, first)) || (await followRemedy(user, second))) {
       remedies++;
@@ -117,8 +125,9 @@ async function recover(user: User): Promise<void> {
 async function promoteStandby(user: User, mayRefuse = true): Promise<void> {
   const { world } = user;
   const { record } = world;
-  const standby = world.sites.find(isStandby);
+  const standby = world.sites.findLast(isStandby);
   if (standby === undefined || record.failure !== undefined) return;
+  world.pairUp(standby);
   record.note(`> ${standby.name}: promote the healthy standby`);
   world.other(standby).startOutage('target', 150_000);
   await user.request(standby, standbyKeys.promote);

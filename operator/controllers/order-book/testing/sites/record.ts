@@ -10,7 +10,11 @@ import { OPERATOR } from './operator.ts';
 import type { Log, Volume } from './raft.ts';
 import type { Site } from './site.ts';
 
-type World = Pick<Environment, 'clock' | 'stores'> & { other(site: Site): Site };
+interface World extends Pick<Environment, 'clock' | 'stores'> {
+  readonly sites: readonly Site[];
+  other(site: Site): Site;
+  pairUp(site: Site): void;
+}
 
 /** How long the status may lag behind the members. */
 const STATUS_DELAY_MS = 30_000;
@@ -19,7 +23,7 @@ const PROPAGATION_MS = 6_000;
 
 /** What the record knows about one site. All times are monotonic. */
 interface SiteRecord {
-  /** When the other site was promoted, unless this one has been promoted since. */
+  /** When another site was promoted, unless this one has been promoted since. */
   replacedAt?: number | undefined;
   readySince?: number | undefined;
   acceptedAt?: number;
@@ -90,15 +94,15 @@ export class ClientRecord {
     for (const { volume } of site.kubelet.members) if (volume.log !== undefined) this.newHistories.add(volume.log);
   }
 
-  /** Whether the other site was promoted from this one. */
+  /** Whether another site was promoted from this one. */
   isReplaced(site: Site): boolean {
     return this.of(site).replacedAt !== undefined;
   }
 
   startedLog(site: Site, log: Log): void {
     // A site that has restored its successor's history is no longer the replaced book. Both must still not serve at once.
-    const { writtenFolders = [] } = this.of(this.world.other(site));
-    if ([...writtenFolders].some((folder) => folder?.endsWith(`/${log.source}`))) this.of(site).replacedAt = undefined;
+    const writtenFolders = this.othersThan(site).flatMap((other) => [...(this.of(other).writtenFolders ?? [])]);
+    if (writtenFolders.some((folder) => folder?.endsWith(`/${log.source}`))) this.of(site).replacedAt = undefined;
     this.note(`${site.name} starts a log at command ${log.exchange.sequence}`);
     site.unpublished = 0;
     this.lineages.started(log);
@@ -121,12 +125,15 @@ export class ClientRecord {
   undidPromotion(site: Site): void {
     this.of(site).replacedAt = undefined;
     this.of(this.world.other(site)).replacedAt = undefined;
+    this.lineages.forgetLatest();
   }
 
-  restored(site: Site, { history, isPromotion }: Restore): void {
-    const lineage = this.lineages.ofHistory(history);
-    this.of(site).wasPromoted = isPromotion;
-    if (isPromotion) this.promoted(site, lineage);
+  restored(site: Site, restore: Restore): void {
+    this.of(site).wasPromoted = restore.isPromotion;
+    if (!restore.isPromotion) return;
+    this.promoted(site, this.lineages.ofHistory(restore.history));
+    const lost = this.lineages.lastMissingCommand(restore);
+    if (lost !== undefined) this.fail(`data loss: ${site.name} was promoted without the archived command ${lost}`);
   }
 
   private promoted(site: Site, lineage: Lineage | undefined): void {
@@ -134,8 +141,9 @@ export class ClientRecord {
     site.usedBytes = 0;
     this.of(site).replacedAt = undefined;
     this.of(site).writtenFolders?.clear();
-    const other = this.world.other(site);
-    if ((this.lineages.ofSite(other) ?? lineage) === lineage) this.of(other).replacedAt ??= this.now;
+    this.world.pairUp(site);
+    for (const other of this.othersThan(site))
+      if ((this.lineages.ofSite(other) ?? lineage) === lineage) this.of(other).replacedAt ??= this.now;
   }
 
   /** Records a command that the site has acknowledged as the last one of `log`. */
@@ -228,12 +236,11 @@ export class ClientRecord {
   }
 
   private checkOneWriter(site: Site, { replacedAt }: SiteRecord): void {
-    const other = this.world.other(site);
-    const isRival = !this.isReplaced(other) && this.lineages.ofSite(other) === this.lineages.ofSite(site);
-    if (replacedAt !== undefined)
-      this.fail(`two writers: ${site.name} accepts orders after ${other.name} was promoted`);
-    else if (isRival && this.of(other).acceptedAt === this.now)
-      this.fail('two writers: both sites accept orders, and neither was promoted');
+    const isRival = (other: Site): boolean =>
+      !this.isReplaced(other) && this.lineages.ofSite(other) === this.lineages.ofSite(site);
+    if (replacedAt !== undefined) this.fail(`two writers: ${site.name} accepts orders after another site was promoted`);
+    else if (this.othersThan(site).some((other) => isRival(other) && this.of(other).acceptedAt === this.now))
+      this.fail('two writers: two sites accept orders, and neither was promoted');
   }
 
   private checkReady(site: Site, { readySince = this.now, acceptedAt = 0 }: SiteRecord): void {
@@ -280,6 +287,10 @@ export class ClientRecord {
     if (from !== undefined && to !== undefined && from !== to) this.reached.add(`${from} -> ${to}`);
     const text = describe(after);
     if (text !== describe(before)) this.note(`${site.name}: ${text}`);
+  }
+
+  private othersThan(site: Site): Site[] {
+    return this.world.sites.filter((other) => other !== site);
   }
 
   private of(site: Site): SiteRecord {

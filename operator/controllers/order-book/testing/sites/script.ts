@@ -46,7 +46,12 @@ const ofStandby: readonly ActionName[] = [
   'delete the ownership record',
   'expire old objects',
 ];
-const names = Object.keys(actions) as ActionName[];
+const ofSecondStandby: readonly ActionName[] = [
+  'promote the second standby',
+  'lose the power, and promote both standbys',
+  'force the promotion of both standbys',
+];
+const names = (Object.keys(actions) as ActionName[]).filter((name) => !/second standby|both standbys/.test(name));
 
 /** Half of the steps move the order book between sites or timelines, and the others disturb those moves. */
 export function scriptOf(seed: number): Script {
@@ -74,6 +79,10 @@ export function scriptOf(seed: number): Script {
   };
   const first = step(random() < 0.08 ? 'create the standby on a replica bucket' : 'create the standby', 'standby');
   const steps = [first, ...Array.from({ length: 2 + Math.floor(random() * (MAX_STEPS - 1)) }, drawStep)];
+  if (random() < 0.2) {
+    steps.splice(1 + Math.floor(random() * steps.length), 0, step(pick(random, ofSecondStandby), 'primary'));
+    steps.splice(1, 0, { ...step('create a second standby', 'standby'), waitS: 30 });
+  }
   // Only the backups can show that volumes from snapshots are outdated.
   const needsBackups = steps.some(({ action }) => action === 'restore the volumes from snapshots');
   return { setup, steps: steps.filter(({ action }) => !needsBackups || !/expire|prefix|remove spec/.test(action)) };

@@ -21,7 +21,7 @@ export interface WorldOptions {
   readonly sharesNamespace?: boolean;
 }
 
-/** Two sites that share their object stores, and a client that sends orders and transfers to both. */
+/** Sites that share their object stores, and a client that sends orders and transfers to each. */
 export class World implements Environment {
   readonly clock = new VirtualClock();
   readonly random: Random = seededRandom(1);
@@ -31,17 +31,20 @@ export class World implements Environment {
   readonly record: ClientRecord = new ClientRecord(this);
   readonly east: Site;
   readonly west: Site;
-  readonly sites: readonly Site[];
+  /** The two sites between which the user moves the order book. */
+  readonly pair: [Site, Site];
+  /** A third site, for a second standby. If that is promoted, it changes places with the first. */
+  spare: Site | undefined;
   readonly operatorDelayMs: number;
+  private readonly sharesNamespace: boolean;
   private ids = 0;
 
   constructor({ operatorDelayMs = 0, sharesNamespace = false }: WorldOptions) {
-    const site = (name: string, uidDigit: string): Site =>
-      new Site(this, { name, namespace: sharesNamespace ? 'trading' : name, uidDigit });
+    this.sharesNamespace = sharesNamespace;
     this.operatorDelayMs = operatorDelayMs;
-    this.east = site('east', 'e');
-    this.west = site('west', 'f');
-    this.sites = [this.east, this.west];
+    this.east = this.newSite('east', 'e');
+    this.west = this.newSite('west', 'f');
+    this.pair = [this.east, this.west];
     this.trade();
   }
 
@@ -49,8 +52,32 @@ export class World implements Environment {
     return String(++this.ids);
   }
 
+  get sites(): readonly Site[] {
+    return this.spare === undefined ? this.pair : [...this.pair, this.spare];
+  }
+
+  /** The site of the pair that has served last. */
+  get primary(): Site {
+    return this.pair.find((site) => site === this.record.lastWriter) ?? this.pair[0];
+  }
+
+  /** Returns the other site of the pair, or for the spare site the primary. */
   other(site: Site): Site {
-    return site === this.east ? this.west : this.east;
+    if (site === this.spare) return this.primary;
+    return this.pair[site === this.pair[0] ? 1 : 0];
+  }
+
+  addSpare(): Site {
+    this.spare ??= this.newSite('north', 'd');
+    return this.spare;
+  }
+
+  /** Makes `site` the counterpart of the primary. */
+  pairUp(site: Site): void {
+    if (site !== this.spare) return;
+    const displaced = this.other(this.primary);
+    this.pair[this.pair.indexOf(displaced)] = site;
+    this.spare = displaced;
   }
 
   /** Advances time until `condition` holds or an assertion fails, and resolves to whether it held within `limitS` seconds. */
@@ -58,6 +85,10 @@ export class World implements Environment {
     for (let waited = 0; waited < limitS && !condition() && this.record.failure === undefined; waited++)
       await this.clock.advance(1_000);
     return condition();
+  }
+
+  private newSite(name: string, uidDigit: string): Site {
+    return new Site(this, { name, namespace: this.sharesNamespace ? 'trading' : name, uidDigit });
   }
 
   private trade(): void {
