@@ -37,6 +37,8 @@ export interface HistoryEntry {
   readonly promotions?: readonly string[] | undefined;
   /** Set if the writer was or may have been replaced, although the history has no fence. */
   readonly isLost?: true | undefined;
+  /** The data directory of a standalone writer, and when it started unless it has shut down. */
+  readonly copy?: { readonly id: string; readonly startedMs?: number };
 }
 
 export interface StandbyEntry {

@@ -66,6 +66,18 @@ test('an older copy of the directory and an empty one do not listen, also while 
   expect(await (await start('data')).transfer('more', 'deposit')).toMatchObject({ http: 201 });
 }, 120_000);
 
+test('an equal copy of the directory listens only once the original has shut down', async () => {
+  const { path, start } = site();
+  const book = await start('data');
+  await book.transfer('in', 'deposit');
+  await book.transfer('out', 'withdrawal', '1');
+  cpSync(path('data'), path('copy'), { recursive: true, filter: (file) => !file.includes('lock') });
+  await expect(start('copy')).rejects.toThrow(/SLUICE_BACKUP_OWNERSHIP.*Another copy/);
+  await book.process.end('SIGTERM');
+  expect(await (await start('copy')).transfer('more', 'withdrawal', '1')).toMatchObject({ http: 201 });
+  await expect(start('data')).rejects.toThrow(/SLUICE_BACKUP_(DIVERGED|OWNERSHIP)/);
+}, 120_000);
+
 test('a restore after a crash has every acknowledged withdrawal, repeats no ID, and replaces the old directory', async () => {
   const { start, restore } = site();
   const book = await start('data');
@@ -89,6 +101,7 @@ test('a restored directory does not listen if the old book has gone on since the
   await restore('restored');
   await book.transfer('second', 'withdrawal', '1');
   await expect(start('restored')).rejects.toThrow('SLUICE_BACKUP_OWNERSHIP');
+  await expect(start('restored', [])).rejects.toThrow(/SLUICE_BACKUP_OWNERSHIP.*--allow-missing-backups/);
   expect(await book.transfer('third', 'withdrawal', '1')).toMatchObject({ http: 201 });
 }, 120_000);
 

@@ -92,12 +92,15 @@ test('a snapshot follows commands that the journal has discarded', async () => {
 test.each([1, 3, 5])(
   'a copy of the data directory that lacks 3 commands and has %i others is refused',
   async (count) => {
-    const { folder, start, restored } = setUp();
+    const { folder, clock, start, restored } = setUp();
     await (await start()).close();
     cpSync(join(folder, 'data'), join(folder, 'copy'), { recursive: true });
+    // Neither copy shuts down in an orderly way, so the other has to wait for a minute.
+    await clock.advance(61_000);
     const copy = await start('copy');
     await copy.placeOrders(count, 99);
     await copy.close();
+    await clock.advance(61_000);
     const book = await start();
     await book.placeOrders(3);
     await book.backUp();

@@ -13,7 +13,7 @@ import { type Resumption, resume } from '../resume.ts';
 import { Housekeeper, isComplete } from '../service/housekeeper.ts';
 import { Shipper } from '../service/shipper.ts';
 import { digestOf, verifySnapshot } from '../verify.ts';
-import { checkClaim, claimHistory, requireKey } from './own-history.ts';
+import { checkClaim, claimHistory, holdHistory, requireKey } from './own-history.ts';
 
 export interface JournalArchiverOptions {
   readonly clock: Clock;
@@ -63,6 +63,7 @@ export class JournalArchiver {
     if (resumption.restored === undefined) await requireKey(options.archive);
     const archiver = new JournalArchiver(options, resumption);
     await archiver.queue(sequence);
+    await holdHistory(options.archive, options.directory, 'start', options.clock.now());
     return archiver;
   }
 
@@ -73,6 +74,7 @@ export class JournalArchiver {
   async archive(applied: Point, onArchived?: (sequence: number) => void): Promise<void> {
     const { archive, clock, directory } = this.options;
     await archive.fence.check();
+    await holdHistory(archive, directory, 'run', clock.now());
     // Read no more of the journal while the backup target fails.
     await this.shipper.flush();
     await this.queue(applied.sequence);
@@ -91,6 +93,12 @@ export class JournalArchiver {
     const contents = await this.housekeeper.list();
     if (!isComplete(contents)) this.snapshotDueMs = 0;
     await this.housekeeper.run(contents);
+  }
+
+  /** Lets another copy of the data directory start at once. Call it after the last `archive`. */
+  async release(): Promise<void> {
+    const { archive, clock, directory } = this.options;
+    await holdHistory(archive, directory, 'stop', clock.now());
   }
 
   private async queue(throughSequence: number): Promise<void> {

@@ -38,6 +38,7 @@ for await (const [applied] of on(port, 'message') as AsyncIterable<[ToBackupThre
   try {
     archiver ??= await open(applied.sequence);
     if (applied.step !== 'check') await archiver.archive(applied, (archived) => send({ archived }));
+    if (applied.step === 'last') await archiver.release();
     if (failure !== undefined) log.warn('the backups have resumed');
     failure = undefined;
   } catch (error) {

@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { mkdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { join, posix } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { CodedError } from '@sluice/kit';
 import { errors, hasCode } from '../../errors.ts';
 import { disk } from '../../log/journal/disk.ts';
@@ -20,6 +21,9 @@ const ORIGIN_FILE = 'backup-origin';
 const CHECKED_FILE = 'backup-checked';
 /** Exists until the history is first claimed, and after the user has ended the backups. */
 const OPTIONAL_FILE = 'backup-optional';
+const ENDED = 'ended';
+/** A running order book advances its backups at least every 30 seconds. */
+const SILENT_MS = 60_000;
 
 /** A new or restored directory starts its own history. */
 export async function historyUid(directory: string, target: string, allowMissing: boolean): Promise<string> {
@@ -33,11 +37,12 @@ export async function historyUid(directory: string, target: string, allowMissing
   return uid;
 }
 
-/** Rejects with SLUICE_BACKUP_OWNERSHIP if the directory has been backed up, unless the user ends its backups. */
+/** Rejects with SLUICE_BACKUP_OWNERSHIP if the directory was backed up or restored, unless the user ends its backups. */
 export async function admitWithoutBackups(directory: string, allowMissing: boolean): Promise<void> {
-  if (!isBackedUp(directory)) return;
+  const isRestored = existsSync(join(directory, ORIGIN_FILE)) && (await readText(directory, OPTIONAL_FILE)) !== ENDED;
+  if (!isBackedUp(directory) && !isRestored) return;
   if (!allowMissing) throw backupsMissing(directory, '--backup-target is not set', 'end its backups');
-  await writeFile(join(directory, OPTIONAL_FILE), '', { flush: true });
+  await writeFile(join(directory, OPTIONAL_FILE), ENDED, { flush: true });
 }
 
 /** Rejects with SLUICE_BACKUP_OWNERSHIP if the directory has been backed up, but not to the target of `own`. */
@@ -94,6 +99,27 @@ export async function checkClaim(own: Archive, directory: string): Promise<boole
   if (entry === undefined || !isClaimed(entry)) return false;
   if (entry.folder !== own.path) throw outdated(own, directory, posix.basename(entry.folder));
   return true;
+}
+
+/**
+ * Records which copy of the data directory writes the history. Rejects with SLUICE_BACKUP_OWNERSHIP if another one does.
+ * A copy that starts takes over from one that has shut down or has become silent.
+ */
+export async function holdHistory(own: Archive, directory: string, step: 'start' | 'run' | 'stop', nowMs: number) {
+  const { ino, birthtimeNs } = await stat(directory, { bigint: true });
+  const id = `${ino}-${birthtimeNs}`;
+  const { copy: seen } = entryOf(await own.ownership.read(), own.path);
+  if (seen?.id === id && step === 'run') return;
+  let isFree = seen === undefined || seen.id === id;
+  if (!isFree && step === 'start') {
+    const backedUpMs = Date.parse((await own.range())?.toTime ?? '') || 0;
+    isFree = seen?.startedMs === undefined || nowMs - Math.max(seen.startedMs, backedUpMs) > SILENT_MS;
+  }
+  const copy = step === 'stop' ? { id } : { id, startedMs: nowMs };
+  const stored = await own.fence.update((entry) => (isFree && isDeepStrictEqual(entry.copy, seen) ? { copy } : {}));
+  if (stored.copy?.id === id) return;
+  const message = `Another copy of the data in ${directory} is writing ${own.description}, so both would issue the same IDs. Use that copy, or stop it first. If it has crashed, start again in a minute.`;
+  throw new CodedError(errors.backupOwnership, message);
 }
 
 /** Whether this very directory has passed the checks before, so that it may start while the target is unavailable. */
