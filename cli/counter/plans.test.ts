@@ -2,7 +2,8 @@ import type { SequenceCounter } from '@sluice/api';
 import { ADVANCE_KEY, ADVANCE_REASON_KEY, HIGH_PREFIX, originKeys, paddedValue } from '@sluice/contract';
 import { expect, test } from 'vitest';
 import { leaseWith } from '../../operator/controllers/order-book/testing/plans.ts';
-import { readAdvance } from '../../operator/controllers/sequence-counter/advance.ts';
+import { readAdvance } from '../../operator/controllers/sequence-counter/state/advance.ts';
+import { readEvidence } from '../../operator/controllers/sequence-counter/state/evidence.ts';
 import { planAdvance } from './advance.ts';
 import type { LiveCounter } from './high-water.ts';
 import { type Destination, moveProgress, planMove } from './move.ts';
@@ -37,7 +38,8 @@ test.each([
 ])('the command and the operator agree on the smallest advance of a counter %s', (_, status, least) => {
   const verdict = (request: string): string => {
     const { counter, leases } = live({ status, annotations: { [ADVANCE_KEY]: request, [ADVANCE_REASON_KEY]: 'test' } });
-    return readAdvance({ counter, ledger: undefined, members: leases }, { reason: 'LedgerMissing', message: '' }).kind;
+    const evidence = readEvidence({ counter, ledger: undefined, members: leases, statefulSet: undefined }, 3);
+    return readAdvance(evidence, { reason: 'LedgerMissing', message: '' }).granted ? 'granted' : 'rejected';
   };
   expect(verdict(planAdvance(live({ status }), ['b=1', `a=${least}`]))).toBe('granted');
   expect(verdict(`a=${least - 1},b=1`)).toBe('rejected');

@@ -18,6 +18,11 @@ export interface Rejection {
   readonly message: string;
 }
 
+/** Whether the API server denied a write. Repeating the write would keep the status from reporting the denial. */
+export function isDenied(rejection: Rejection | undefined): boolean {
+  return rejection?.reason === 'Rejected' || rejection?.reason === 'Forbidden';
+}
+
 export function accepted(rejection: Rejection | undefined): ConditionInput {
   if (rejection !== undefined) return { type: 'Accepted', status: 'False', ...rejection };
   return { type: 'Accepted', status: 'True', reason: 'Valid', message: 'Spec accepted.' };
@@ -38,8 +43,8 @@ export interface AccessSpec {
 }
 
 /** Rejects a spec that admits more clients than it says. The previous release needs only `auth`. */
-export function authRejection(spec: AccessSpec): Rejection | undefined {
-  const { version, auth } = spec;
+export function authRejection(spec: AccessSpec, version = spec.version): Rejection | undefined {
+  const { auth } = spec;
   if (auth?.jwt === undefined && auth?.allowAnonymous !== true) return AUTH_REQUIRED;
   const problem = isPreviousRelease(version) ? undefined : accessProblem(spec);
   return problem === undefined

@@ -107,12 +107,6 @@ function fleetVersion(
   return isOpen && compare(permit.version, running) > 0 ? permit.version : running;
 }
 
-/** Replaces `spec.version` with the version that the resource's channel selects, if any. */
-export function withChannelVersion<T extends Upgradable>(resource: T, input: ChannelInput, nowMs: number): T {
-  const { version } = followChannel(resource, input, nowMs) ?? {};
-  return version === undefined ? resource : { ...resource, spec: { ...resource.spec, version } };
-}
-
 /** Returns the status fields of a resource that follows a release channel. */
 export function channelStatus(state: ChannelState | undefined): {
   selectedVersion?: string;
@@ -130,12 +124,9 @@ export function channelRequeueMs(channelState: ChannelState | undefined, nowMs: 
   return atMs === undefined ? undefined : Math.min(DAY_MS, atMs - nowMs);
 }
 
-/**
- * Rejects a maintenance window with an unknown time zone, or a channel whose version is not in the catalog. `spec.version`
- * must be the result of `withChannelVersion`.
- */
-export function channelRejection({ spec }: Upgradable, images: Images): Rejection | undefined {
-  const { channel, maintenance, upgrade, version } = spec;
+/** Rejects a maintenance window with an unknown time zone, or a channel whose selected `version` is not in the catalog. */
+export function channelRejection({ spec }: Upgradable, images: Images, version = spec.version): Rejection | undefined {
+  const { channel, maintenance, upgrade } = spec;
   const rejection = timeZoneRejection(maintenance);
   if (rejection !== undefined || channel === undefined) return rejection;
   const reason = 'UnknownVersion';

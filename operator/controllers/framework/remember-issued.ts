@@ -1,5 +1,5 @@
 import { assertNewest, type Conditioned, defaultPlanSettings } from '@sluice/runtime';
-import type { Rejection } from './acceptance.ts';
+import { isDenied } from './acceptance.ts';
 import { entryKey, type IssuedRecord, readRecord, writeRecord } from './issued-records.ts';
 import { isOrphaning } from './orphaning.ts';
 import type { Kind } from './reconcile-kind.ts';
@@ -63,7 +63,7 @@ export function rememberIssued<
     },
     plan(observed, nowMs, rejection) {
       const planned = kind.plan(observed, nowMs, rejection);
-      const change = mayWrite(rejection) ? recordChange(observed.primary, observed, issuer) : undefined;
+      const change = isDenied(rejection) ? undefined : recordChange(observed.primary, observed, issuer);
       return change === undefined ? planned : { ...planned, before: [change, ...planned.before] };
     },
     async perform(ctx, primary, effect) {
@@ -94,11 +94,6 @@ function recordChange<Observed>(
     return isFinal || hasData(observed) ? { kind: 'RecordIssued', record: undefined } : undefined;
   if (!hasData(observed)) return undefined;
   return { kind: 'RecordIssued', record: { uid, isFinal, facts: factsOf(observed, isFinal) } };
-}
-
-/** Repeating a write that the API server has denied would keep the status from reporting the denial. */
-function mayWrite(rejection: Rejection | undefined): boolean {
-  return rejection?.reason !== 'Rejected' && rejection?.reason !== 'Forbidden';
 }
 
 function isDeleted({ metadata }: Stateful): boolean {

@@ -50,16 +50,17 @@ export function unchangedVersion(
   return image === undefined || image === requestedImage(statefulSet) ? version : undefined;
 }
 
-/** Runs the checks that all StatefulSet-based kinds share. `spec.version` must be the version to run. */
+/** Runs the checks that all StatefulSet-based kinds share. `version` is the version to run. */
 export function statefulRejection(
   primary: Primary & Upgradable,
   statefulSet: StatefulSet | undefined,
   images: Readonly<Record<string, string>>,
+  version = primary.spec.version,
 ): Rejection | undefined {
   return (
-    channelRejection(primary, images) ??
-    versionRejection(primary.spec.version, images) ??
-    authRejection(primary.spec) ??
+    channelRejection(primary, images, version) ??
+    versionRejection(version, images) ??
+    authRejection(primary.spec, version) ??
     isolationRejection(primary, statefulSet)
   );
 }

@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { RELEASE, SequenceCounter, type SequenceCounterSpec } from '@sluice/api';
+import { ADVANCE_KEY, ADVANCE_REASON_KEY } from '@sluice/contract';
 import {
   ConfigMap,
   type KubeClient,
@@ -17,7 +18,6 @@ import {
 import { afterAll, beforeAll, describe, expect, inject, it, vi } from 'vitest';
 import { type RunningController, startController } from '../testing/start-controller.ts';
 import { sequenceCounterController } from './controller.ts';
-import { ADVANCE_KEY, ADVANCE_REASON_KEY } from './ledger.ts';
 
 /** The garbage collector of a new control plane discovers custom resource kinds only every 30 s. */
 const garbageCollected = { timeout: 90_000, interval: 500 };

@@ -1,11 +1,9 @@
 import { type ImageCatalog, SequenceCounter, type SequenceCounterStatus } from '@sluice/api';
 import { activityKeys, ledgerKeys, originKeys, wordKeys } from '@sluice/contract';
 import {
-  assertNewest,
   ConfigMap,
   type Controller,
   controller,
-  keyOf,
   Lease,
   NetworkPolicy,
   type ObjectKey,
@@ -27,20 +25,13 @@ import { type Kind, reconcileKind } from '../framework/reconcile-kind.ts';
 import { releaseOversized } from '../framework/release-oversized.ts';
 import { rememberIssued } from '../framework/remember-issued.ts';
 import { createHighWaterThrottle, reportChanged } from '../framework/status-throttle.ts';
-import { hasFinalizer, isBound } from './binding.ts';
-import { readLedger } from './ledger.ts';
-import {
-  applyRecordedPolicy,
-  bindLedger,
-  createRetained,
-  ledgerKey,
-  releaseLedger,
-  releaseLeftovers,
-  retainLedger,
-} from './ledger-writes.ts';
-import { type Observed, observe } from './observe.ts';
-import { type CounterEffect, type LedgerChange, plan } from './plan.ts';
-import { applyPredecessorChange, counterIssuer } from './predecessor.ts';
+import { hasFinalizer, isBound } from './ledger/binding.ts';
+import { readLedger } from './ledger/marks.ts';
+import { applyRecordedPolicy, changeLedger, ledgerKey, releaseLeftovers } from './ledger/writes.ts';
+import { observe } from './observe.ts';
+import type { Observed } from './observed.ts';
+import { type CounterEffect, plan } from './plan.ts';
+import { counterIssuer } from './state/predecessor.ts';
 
 export interface SequenceCounterOptions extends WorkloadOptions {
   readonly catalog: Pick<ImageCatalog, 'sequenceCounter' | 'imagePullSecrets'>;
@@ -73,8 +64,6 @@ export function sequenceCounterController({
     plan,
     async perform(ctx, counter, effect) {
       if (effect.kind === 'HighWaterWritten') throttle.written(counter, ctx.nowMs);
-      else if (effect.kind === 'RecreateLedger' || effect.kind === 'DiscardLedger')
-        await applyPredecessorChange(ctx, counter, effect);
       else await changeLedger(ctx, counter, effect);
     },
   };
@@ -104,27 +93,6 @@ function highWaterOf(lease: Lease): unknown {
     ...Object.values(activityKeys),
   ].map((key) => lease.metadata.annotations?.[key]);
   return [numbers, others, readFaults(lease)];
-}
-
-async function changeLedger(ctx: ReconcileContext, counter: SequenceCounter, change: LedgerChange): Promise<void> {
-  const { kind, lease } = change;
-  // A stale cache may still show the previous SequenceCounter of this name, or an earlier deletionPolicy.
-  await assertNewest(ctx, SequenceCounter, counter);
-  if (kind === 'ReplaceLedger') await ctx.client.replace(Lease, lease, { signal: ctx.signal });
-  else if (kind === 'BindLedger') await bindLedger(ctx, counter, lease);
-  else if (kind === 'ReleaseLedger') await releaseLedger(ctx, lease);
-  else if (kind === 'RetainLedger') await retainLedger(ctx, lease, change.retention);
-  else if (kind === 'CreatePlaceholder') await createRetained(ctx, lease);
-  else await patchLedger(ctx, lease);
-}
-
-/**
- * Patches the ledger's labels and annotations. The precondition is the UID and not the resourceVersion, which changes
- * with every renewal. The patch is valid for any version.
- */
-async function patchLedger({ client, signal }: ReconcileContext, lease: Lease): Promise<void> {
-  const { uid, labels, annotations } = lease.metadata;
-  await client.mergePatch(Lease, keyOf(lease), { metadata: { uid, labels, annotations } }, { signal });
 }
 
 /** Finalizes a counter whose spec is too large to read. Its ledger follows the last deletionPolicy that was accepted. */

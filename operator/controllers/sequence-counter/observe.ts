@@ -1,35 +1,15 @@
 import type { ImageCatalog, SequenceCounter } from '@sluice/api';
-import { ledgerName, replicaOrdinalOf } from '@sluice/contract';
+import { replicaOrdinalOf } from '@sluice/contract';
 import { type KubeObject, keyOf, Lease, NetworkPolicy, Pod, type ReconcileContext, StatefulSet } from '@sluice/runtime';
-import type { Platform } from '../children/platform.ts';
-import { type ObservedRoutes, observeRoutes } from '../children/routes.ts';
+import { observeRoutes } from '../children/routes.ts';
 import { withRunningImage } from '../children/workload-container.ts';
-import type { FleetView } from '../framework/fleet-permit.ts';
 import { listLive } from '../framework/live-list.ts';
-import type { WithPredecessor } from '../framework/remember-issued.ts';
-import { isBound, isUnowned } from './binding.ts';
-import { counterLabels } from './names.ts';
-import { findRegression } from './regression.ts';
-
-/** The observed state from which a SequenceCounter's plan is computed. */
-export interface Observed extends ObservedRoutes, WithPredecessor {
-  readonly counter: SequenceCounter;
-  /** The counter's own ledger, or one that was retained or restored for its name. */
-  readonly ledger: Lease | undefined;
-  /** Whether a foreign Lease has the ledger's name. */
-  readonly isLedgerNameTaken?: boolean;
-  /** The replicas' own Leases, in which they publish the fingerprints of their authentication keys. */
-  readonly members: readonly Lease[];
-  readonly statefulSet: StatefulSet | undefined;
-  readonly networkPolicy: NetworkPolicy | undefined;
-  /** Names of the pods with ordinals beyond `spec.replicas`. They are listed only while such replicas have Leases. */
-  readonly surplusPods: readonly string[];
-  readonly images: ImageCatalog['sequenceCounter'];
-  readonly platform?: Platform;
-  readonly fleet?: FleetView | undefined;
-  /** Milliseconds until the high-water marks in the status may be updated again. Zero or less means now. */
-  readonly highWaterDueInMs: number;
-}
+import { counterLabels } from './children/labels.ts';
+import { isBound, isUnowned } from './ledger/binding.ts';
+import { ledgerKey } from './ledger/writes.ts';
+import type { Observed } from './observed.ts';
+import { readEvidence } from './state/evidence.ts';
+import { step } from './state/step.ts';
 
 export async function observe(
   ctx: ReconcileContext,
@@ -38,18 +18,16 @@ export async function observe(
   highWaterDueInMs: number,
 ): Promise<Observed> {
   const key = keyOf(counter);
-  const ledgerKey = { namespace: key.namespace, name: ledgerName(key.name) };
-  const cached = ctx.cache.get(Lease, ledgerKey);
+  const cached = ctx.cache.get(Lease, ledgerKey(key));
   const leases = ctx.cache.ownedBy(Lease, counter.metadata.uid ?? '');
   const members = leases.filter(({ metadata }) => replicaOrdinalOf(key.name, metadata.name) !== undefined);
   const cachedSet = ctx.cache.get(StatefulSet, key);
   // The cache may lag behind the status, so the ledger is read live before it is reported as lost, bound or disposed of.
-  const isCacheEnough =
-    cached !== undefined &&
-    counter.metadata.deletionTimestamp === undefined &&
-    isBound(counter, cached) &&
-    findRegression({ counter, ledger: cached, members, statefulSet: cachedSet }) === undefined;
-  const found = isCacheEnough ? cached : await ctx.client.get(Lease, ledgerKey, { signal: ctx.signal });
+  const cachedState = step(
+    readEvidence({ counter, ledger: cached, members, statefulSet: cachedSet }, counter.spec.replicas),
+  );
+  const isCacheEnough = cachedState.kind === 'Bound' && counter.metadata.deletionTimestamp === undefined;
+  const found = isCacheEnough ? cached : await ctx.client.get(Lease, ledgerKey(key), { signal: ctx.signal });
   const ledger = found !== undefined && isLedgerOf(counter, found) ? found : undefined;
   const isSurplus = ({ metadata }: KubeObject): boolean =>
     (replicaOrdinalOf(key.name, metadata.name) ?? 0) >= counter.spec.replicas;

@@ -1,4 +1,5 @@
 import type { SequenceCounter, SequenceCounterSpec } from '@sluice/api';
+import { ADVANCE_KEY, ADVANCE_REASON_KEY } from '@sluice/contract';
 import type { KubeObject, Lease, StatefulSet } from '@sluice/runtime';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
@@ -6,9 +7,10 @@ import type { Exposable } from '../children/exposure.ts';
 import type { HTTPRoute } from '../children/http-route.ts';
 import { highWaterWritten } from '../framework/status-throttle.ts';
 import { noRoutes } from '../testing/no-routes.ts';
-import { ADVANCE_KEY, ADVANCE_REASON_KEY, readLedger } from './ledger.ts';
-import type { Observed } from './observe.ts';
-import { type CounterPlan, type LedgerChange, plan } from './plan.ts';
+import { readLedger } from './ledger/marks.ts';
+import type { LedgerChange } from './ledger/writes.ts';
+import type { Observed } from './observed.ts';
+import { type CounterPlan, plan } from './plan.ts';
 
 const now = Date.UTC(2026, 10, 21);
 
@@ -250,7 +252,7 @@ describe('the plan of a running counter', () => {
     const fallen = plan({ ...observed, ledger: ledgerAt(101n) }, now);
     expect(condition(fallen, 'LedgerRegressed')).toBe('True LedgerBehind');
     expect(fallen.status?.conditions?.find(({ type }) => type === 'LedgerRegressed')?.message).toContain(
-      'The ledger would resume counter default at 101, but a replica has already reserved numbers up to 1000.',
+      'the high-water mark of counter default is 101, but a replica has already reserved the numbers below 1001.',
     );
     expect(condition(plan({ ...observed, ledger: ledgerAt(1_001n) }, now), 'LedgerRegressed')).toBe(
       'False LedgerConsistent',

@@ -1,46 +1,42 @@
 import type { SequenceCounterStatus } from '@sluice/api';
-import { DESTINATION_KEY, replicaOrdinalOf } from '@sluice/contract';
-import { isOwn, Lease, type PlannedApply, type PlannedDelete, selectsLabels } from '@sluice/runtime';
+import { DESTINATION_KEY, HOME, replicaOrdinalOf, SERVICE_PORT } from '@sluice/contract';
+import { isOwn, Lease, selectsLabels } from '@sluice/runtime';
 import { exposureRequeueMs } from '../children/exposure.ts';
 import { obsoletePolicy } from '../children/network-policy.ts';
-import { obsoleteRoutes } from '../children/routes.ts';
-import type { Rejection } from '../framework/acceptance.ts';
+import { desiredRoutes, obsoleteRoutes } from '../children/routes.ts';
+import { isDenied, type Rejection } from '../framework/acceptance.ts';
 import type { KindPlan } from '../framework/reconcile-kind.ts';
-import { channelRequeueMs, DATA_VERSION_ANNOTATION, withChannelVersion } from '../framework/release-channel.ts';
+import { channelRequeueMs } from '../framework/release-channel.ts';
 import { type HighWaterWritten, highWaterStep } from '../framework/status-throttle.ts';
-import { idleStateOf } from './activity.ts';
 import { assess, type Model } from './assess.ts';
-import { isBound, isUnverified, needsBinding, referenceTo } from './binding.ts';
-import { eventsOf } from './events.ts';
-import { disposeLedger, type LedgerDisposal } from './finalize.ts';
-import { firstLedger, raisedLedger, readLedger } from './ledger.ts';
-import { ledgerLabels } from './names.ts';
-import { type ChildrenInput, childrenOf, routesOf, stoppedStatefulSet } from './objects.ts';
-import type { Observed } from './observe.ts';
-import { originAnnotations, originOf } from './origin.ts';
-import { currentDestination, destinationOf } from './placement.ts';
-import { type PredecessorChange, predecessorChange } from './predecessor.ts';
-import { numbersStatus, statusOf } from './status.ts';
-import { withUpgradeReplica } from './upgrade-replica.ts';
+import { counterChild, ledgerLabels } from './children/labels.ts';
+import { childrenOf } from './children/objects.ts';
+import { statefulSetOf } from './children/stateful-set.ts';
+import { disposeLedger } from './deletion.ts';
+import { isBound, isUnverified, needsBinding, referenceTo } from './ledger/binding.ts';
+import { firstLedger, raisedLedger } from './ledger/builders.ts';
+import { destinationOf } from './ledger/location.ts';
+import { originAnnotations } from './ledger/origin.ts';
+import type { LedgerChange } from './ledger/writes.ts';
+import type { Observed } from './observed.ts';
+import { startsOver } from './state/predecessor.ts';
+import type { StoppedState } from './state/step.ts';
+import { eventsOf } from './status/events.ts';
+import { numbersStatus } from './status/high-water.ts';
+import { idleStateOf } from './status/idle.ts';
+import { statusOf } from './status/status.ts';
 
-/**
- * A change to an existing ledger. It runs before the rest of the plan and never uses server-side apply, which would
- * overwrite the high-water marks.
- */
-export type LedgerChange =
-  /** Replaces the observed Lease with a compare-and-swap. */
-  | { readonly kind: 'ReplaceLedger'; readonly lease: Lease }
-  /**
-   * Restores the labels by which the operator's caches select the ledger. `lease` has all of them, and no high-water
-   * marks.
-   */
-  | { readonly kind: 'LabelLedger'; readonly lease: Lease }
-  /** Tells the replicas to migrate the ledger. `lease` has the destination annotation, and no high-water marks. */
-  | { readonly kind: 'SendLedger'; readonly lease: Lease }
-  | LedgerDisposal;
-
-export type CounterEffect = LedgerChange | PredecessorChange | HighWaterWritten;
+export type CounterEffect = LedgerChange | HighWaterWritten;
 export type CounterPlan = KindPlan<SequenceCounterStatus, CounterEffect>;
+
+/** What the state of the ledger requires. */
+interface LedgerPlan {
+  readonly changes?: readonly LedgerChange[];
+  /** A ledger to create before the other children. From then on, the replicas write it. */
+  readonly created?: Lease;
+  /** What happens to the other children. `Replan` writes nothing but `changes`, which lead to another state. */
+  readonly children: 'Run' | 'Stop' | 'Leave' | 'Replan';
+}
 
 const NEXT_STEP_MS = 50;
 const WAIT_FOR_PODS_MS = 2_000;
@@ -52,182 +48,113 @@ const nothing = { apply: [], delete: [], status: undefined, events: [], after: [
  * Computes the desired state from the observed state, without side effects. `rejection` is the reason why a previous
  * plan, computed without it, could not be applied.
  */
-export function plan(given: Observed, nowMs: number, rejection?: Rejection): CounterPlan {
-  const input = { ...given, dataVersions: [given.ledger?.metadata.annotations?.[DATA_VERSION_ANNOTATION]] };
-  const observed = { ...input, counter: withUpgradeReplica(withChannelVersion(given.counter, input, nowMs), given) };
-  const { counter, ledger, highWaterDueInMs, surplusPods } = observed;
-  if (counter.metadata.deletionTimestamp !== undefined) return finalize(observed);
+export function plan(observed: Observed, nowMs: number, rejection?: Rejection): CounterPlan {
   const model = assess(observed, nowMs, rejection);
-  const inherited = model.rejection === undefined ? predecessorChange(observed) : undefined;
-  if (inherited !== undefined) return { ...nothing, before: [inherited], requeueAfterMs: NEXT_STEP_MS };
-  const created = ledgerToCreate(observed, model);
-  const raised = ledgerToRaise(observed, model);
-  const bound = ledgerToBind(observed, model);
-  const isForeign = ledger !== undefined && !isBound(counter, ledger);
-  // A retained or restored ledger is left alone until this resource can use it.
-  const isWaiting = isForeign && bound === undefined;
-  const changes = isWaiting
-    ? [raised]
-    : [raised ?? bound ?? missingLabels(observed), destinationChange(observed, model)];
-  const before = changes.filter((one) => one !== undefined);
-  const numbers = numbersStatus(counter, { ...model, isWaiting }, highWaterDueInMs);
-  const { after, waitMs } = highWaterStep(numbers.moved, highWaterDueInMs);
-  // Pods are not watched, so requeue while surplus pods are terminating.
-  const podsMs = surplusPods.length > 0 ? WAIT_FOR_PODS_MS : undefined;
-  const idle = idleStateOf(observed, model, nowMs);
+  if (model.counter.metadata.deletionTimestamp !== undefined) {
+    // The garbage collector deletes the children. The ledger follows deletionPolicy.
+    const before = disposeLedger(model);
+    if (before === 'wait') return { ...nothing, before: [], requeueAfterMs: WAIT_FOR_COLLECTOR_MS };
+    return { ...nothing, before, finalizer: false };
+  }
+  const { changes = [], created, children } = model.rejection === undefined ? planLedger(model) : planRejected(model);
+  if (children === 'Replan') return { ...nothing, before: changes, requeueAfterMs: NEXT_STEP_MS };
+  const { apply, delete: obsolete } = planChildren(model, children);
+  const numbers = numbersStatus(model);
+  const { after, waitMs } = highWaterStep(numbers.moved, model.highWaterDueInMs);
+  const idle = idleStateOf(model, nowMs);
   const delays = [
     waitMs,
-    podsMs,
+    // Pods are not watched, so requeue while surplus pods are terminating.
+    model.surplusPods.length > 0 ? WAIT_FOR_PODS_MS : undefined,
     idle.recheckMs,
     exposureRequeueMs(model.exposure),
     channelRequeueMs(model.channelState, nowMs),
   ].filter((ms) => ms !== undefined);
-  // The other children are created together with the ledger or after it, never before.
-  const hasLedger = (ledger ?? created) !== undefined && !isWaiting && model.regression?.stopsPods !== true;
-  const trusted = ledger !== undefined && model.regression === undefined && !isWaiting;
-  const origin = trusted ? { lease: ledger, storeKey: model.storeKey, store: model.placement.now } : undefined;
-  // The replicas change the key when they find an earlier ledger in the external store.
-  const isKeyChanged = (originOf(counter).storeKey ?? model.storeKey) !== model.storeKey;
-  const isAdopted = trusted && isKeyChanged && model.ledger?.advanced === undefined;
-  const status = statusOf(counter, model, numbers.status, idle, nowMs);
+  const status = statusOf(model, numbers.status, idle, nowMs);
   return {
-    before,
-    apply: [
-      ...(created === undefined ? [] : [createOnly(created)]),
-      ...(hasLedger ? wanted(observed, model) : stopped(observed, model)),
-    ],
-    delete: hasLedger ? unwanted(observed, model) : [],
+    before: changes,
+    // The SequenceCounter gets its finalizer before the ledger is created, because nothing else would release that.
+    apply: created === undefined ? apply : [{ resource: Lease, object: created, once: true }, ...apply],
+    delete: obsolete,
     status,
     finalizer: true,
-    ...(!isDenied(rejection) && { annotations: originAnnotations(counter, origin) }),
-    events: eventsOf(counter, model, status, {
-      isWritten: (created ?? raised) !== undefined,
-      isReused: (isForeign && !isWaiting) || isAdopted,
-    }),
+    ...(!isDenied(rejection) && { annotations: originAnnotations(model) }),
+    events: eventsOf(model, status),
     after,
     ...(delays.length > 0 && { requeueAfterMs: Math.min(...delays) }),
   };
 }
 
-/** The garbage collector deletes the children. The ledger follows deletionPolicy. */
-function finalize(observed: Observed): CounterPlan {
-  const before = disposeLedger(observed);
-  if (before === 'wait') return { ...nothing, before: [], requeueAfterMs: WAIT_FOR_COLLECTOR_MS };
-  return { ...nothing, before, finalizer: false };
+function planLedger(model: Model): LedgerPlan {
+  const { counter, state } = model;
+  switch (state.kind) {
+    case 'Missing':
+      if (state.inherited === undefined) return { created: firstLedger(counter), children: 'Run' };
+      return { changes: [{ kind: 'RecreateLedger', lease: state.inherited }], children: 'Replan' };
+    case 'Retained':
+    case 'Bound':
+      return { changes: [...repairMetadata(model, state.lease), ...redirect(model, state.lease)], children: 'Run' };
+    case 'Regressed':
+    case 'Advancing':
+      return planStopped(model, state);
+  }
 }
 
-function wanted(observed: Observed, model: Model): PlannedApply[] {
-  const { rejection, image, exposure } = model;
-  if (rejection !== undefined || image === undefined) return [];
-  const { counter } = observed;
-  const children = childrenOf(counter, childrenInput(observed, model, image));
-  return [...children, ...routesOf(counter, exposure.expose, observed)];
+function planStopped(model: Model, state: StoppedState): LedgerPlan {
+  const { counter } = model;
+  const { lease, regression, incident } = state;
+  const isDue = state.kind === 'Advancing' && !state.isApplied;
+  const raised = isDue ? raisedLedger(counter, lease, state.advance) : undefined;
+  // The other children are created together with a ledger of this counter or after it, never before.
+  const withLedger = regression.stopsPods ? 'Stop' : 'Run';
+  const withoutLedger = regression.stopsPods ? 'Stop' : 'Leave';
+  if (lease === undefined) return raised ? { created: raised, children: withLedger } : { children: withoutLedger };
+  if (startsOver(counter, incident)) return { changes: [{ kind: 'DiscardLedger', lease }], children: 'Replan' };
+  const advance: LedgerChange[] | undefined = raised && [{ kind: 'ReplaceLedger', lease: raised }];
+  if (!isBound(counter, lease)) return { changes: advance ?? [], children: withoutLedger };
+  return { changes: [...(advance ?? repairMetadata(model, lease)), ...redirect(model, lease)], children: withLedger };
 }
 
-function childrenInput({ statefulSet, platform }: Observed, model: Model, image: string): ChildrenInput {
-  const { members, placement, storeKey, defaultCounter } = model;
-  return {
-    image,
-    platform,
-    live: statefulSet,
-    members,
-    externalStore: placement.externalStore,
-    storeKey,
-    defaultCounter,
-  };
+/** While the spec is rejected, the counter's own ledger still follows deletionPolicy. Any other is left alone. */
+function planRejected(model: Model): LedgerPlan {
+  const { counter, ledger } = model;
+  return { changes: ledger && isBound(counter, ledger) ? repairMetadata(model, ledger) : [], children: 'Leave' };
 }
 
-/**
- * Plans scaling a restored counter's StatefulSet to zero if its ledger has regressed. No child is created, so that a
- * cluster restore that is still running does not find the children's names taken.
- */
-function stopped(observed: Observed, model: Model): PlannedApply[] {
-  const { counter, statefulSet } = observed;
-  const { regression, rejection, image } = model;
-  const isRunning = statefulSet !== undefined && isOwn(counter, statefulSet);
-  if (regression?.stopsPods !== true || !isRunning || rejection !== undefined || image === undefined) return [];
-  return [stoppedStatefulSet(counter, childrenInput(observed, model, image))];
-}
-
-function unwanted(
-  observed: Observed,
-  { rejection, image, members: used, isolation, exposure }: Model,
-): PlannedDelete[] {
-  if (rejection !== undefined || image === undefined) return [];
-  const { counter, members, networkPolicy } = observed;
-  const idle = members.filter(({ metadata }) => (replicaOrdinalOf(counter.metadata.name, metadata.name) ?? 0) >= used);
-  return [
-    ...idle.map((object) => ({ resource: Lease, object })),
-    ...obsoletePolicy(isolation, counter, networkPolicy),
-    ...obsoleteRoutes(exposure.expose, observed),
-  ];
-}
-
-/**
- * Returns the ledger to create: the first one of a new counter, or a replacement for a lost one that a user has
- * advanced.
- */
-function ledgerToCreate({ counter, ledger }: Observed, { rejection, regression, advance }: Model): Lease | undefined {
-  if (rejection !== undefined || ledger !== undefined) return undefined;
-  if (regression === undefined) return firstLedger(counter);
-  return advance.kind === 'granted' ? raisedLedger(counter, undefined, advance) : undefined;
-}
-
-function ledgerToRaise({ counter, ledger }: Observed, { rejection, advance }: Model): LedgerChange | undefined {
-  if (rejection !== undefined || ledger === undefined || advance.kind !== 'granted') return undefined;
-  // Apply each advance request only once, although the replicas take a while to raise the ledger in an external store
-  // to the new high-water marks.
-  if (readLedger(ledger)?.advanced === advance.request) return undefined;
-  return { kind: 'ReplaceLedger', lease: raisedLedger(counter, ledger, advance) };
-}
-
-/**
- * Returns the change that binds the ledger Lease to this SequenceCounter, if one is needed. The counter's own ledger
- * follows deletionPolicy even while the spec is rejected. A ledger retained from an earlier counter is bound only after
- * it has passed every check.
- */
-function ledgerToBind({ counter, ledger }: Observed, { rejection, regression }: Model): LedgerChange | undefined {
-  if (ledger === undefined || !needsBinding(counter, ledger) || isUnverified(counter, ledger)) return undefined;
-  if (isDenied(rejection) || regression?.reason === 'LedgerUnreadable') return undefined;
-  const isUsable = isBound(counter, ledger) || (rejection === undefined && regression === undefined);
-  return isUsable ? { kind: 'BindLedger', lease: referenceTo(ledger) } : undefined;
-}
-
-/**
- * Whether the API server denied a write of this reconcile. Repeating the write would fail again and keep the status
- * from reporting the denial.
- */
-function isDenied(rejection: Rejection | undefined): boolean {
-  return rejection?.reason === 'Rejected' || rejection?.reason === 'Forbidden';
-}
-
-/**
- * Plans the ledger as the first child. It is create-only, because the replicas write it from then on. The
- * SequenceCounter gets its finalizer first, because nothing else would release the ledger.
- */
-function createOnly(lease: Lease): PlannedApply {
-  return { resource: Lease, object: lease, once: true };
-}
-
-/** Returns the change that sets the ledger's destination, if it differs. The replicas perform the migration. */
-function destinationChange({ ledger }: Observed, { rejection, placement, rollout }: Model): LedgerChange | undefined {
-  if (rejection !== undefined || ledger === undefined) return undefined;
-  const destination = destinationOf(placement, rollout.complete);
-  if (destination === currentDestination(ledger)) return undefined;
-  return { kind: 'SendLedger', lease: patchOf(ledger, { annotations: { [DESTINATION_KEY]: destination } }) };
-}
-
-function missingLabels({ counter, ledger }: Observed): LedgerChange | undefined {
-  if (ledger === undefined) return undefined;
+/** Binds the ledger to this SequenceCounter, or restores the labels by which the operator's caches select it. */
+function repairMetadata({ counter, content, rejection }: Model, lease: Lease): LedgerChange[] {
+  const mayBind = content !== undefined && !isUnverified(counter, lease) && !isDenied(rejection);
+  if (mayBind && needsBinding(counter, lease)) return [{ kind: 'BindLedger', lease: referenceTo(lease) }];
   const labels = ledgerLabels(counter.metadata.name);
-  if (selectsLabels(labels, ledger.metadata.labels)) return undefined;
-  return { kind: 'LabelLedger', lease: patchOf(ledger, { labels }) };
+  if (selectsLabels(labels, lease.metadata.labels)) return [];
+  return [{ kind: 'LabelLedger', lease: referenceTo(lease, { labels }) }];
 }
 
-function patchOf(
-  { apiVersion, kind, metadata }: Lease,
-  change: Pick<Lease['metadata'], 'labels' | 'annotations'>,
-): Lease {
-  const { name, namespace = '', uid = '' } = metadata;
-  return { apiVersion, kind, metadata: { name, namespace, uid, ...change } };
+/** Sets the ledger's destination, if it differs. The replicas perform the migration. */
+function redirect({ placement, rollout }: Model, lease: Lease): LedgerChange[] {
+  const { name } = destinationOf(placement, rollout.complete);
+  if (name === (lease.metadata.annotations?.[DESTINATION_KEY] ?? HOME)) return [];
+  return [{ kind: 'SendLedger', lease: referenceTo(lease, { annotations: { [DESTINATION_KEY]: name } }) }];
+}
+
+function planChildren(model: Model, action: 'Run' | 'Stop' | 'Leave'): Pick<CounterPlan, 'apply' | 'delete'> {
+  const { counter, image, statefulSet, members, memberCount } = model;
+  const { name } = counter.metadata;
+  const { expose } = model.exposure;
+  if (image === undefined || action === 'Leave') return nothing;
+  if (action === 'Stop') {
+    // No child is created, so that a cluster restore that is still running does not find the children's names taken.
+    const isRunning = statefulSet !== undefined && isOwn(counter, statefulSet);
+    return { apply: isRunning ? [statefulSetOf({ ...model, image, replicas: 0 })] : [], delete: [] };
+  }
+  const routes = desiredRoutes({ metadata: counterChild(counter, name), port: SERVICE_PORT }, expose, model);
+  const unused = members.filter(({ metadata }) => (replicaOrdinalOf(name, metadata.name) ?? 0) >= memberCount);
+  return {
+    apply: [...childrenOf({ ...model, image }), ...routes],
+    delete: [
+      ...unused.map((object) => ({ resource: Lease, object })),
+      ...obsoletePolicy(model.isolation, counter, model.networkPolicy),
+      ...obsoleteRoutes(expose, model),
+    ],
+  };
 }

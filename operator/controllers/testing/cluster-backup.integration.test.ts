@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { OrderBook, SequenceCounter } from '@sluice/api';
-import { originKeys, paddedValue } from '@sluice/contract';
+import { ADVANCE_KEY, ADVANCE_REASON_KEY, originKeys, paddedValue } from '@sluice/contract';
 import {
   type Conditioned,
   ConfigMap,
@@ -19,7 +19,6 @@ import { afterAll, beforeAll, expect, inject, onTestFinished, test } from 'vites
 import { readRecord, writeRecord } from '../framework/issued-records.ts';
 import { orderBookController } from '../order-book/controller.ts';
 import { sequenceCounterController } from '../sequence-counter/controller.ts';
-import { ADVANCE_KEY, ADVANCE_REASON_KEY } from '../sequence-counter/names.ts';
 import { asAccount } from './access/as-account.ts';
 import { installInNamespace } from './access/policies.ts';
 import { backUp, listChildren, restore } from './cluster-backup.ts';

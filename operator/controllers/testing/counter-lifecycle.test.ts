@@ -1,8 +1,14 @@
 import { SequenceCounter } from '@sluice/api';
-import { type CounterSettings, ledgerKeys, originKeys, paddedValue } from '@sluice/contract';
+import {
+  ADVANCE_KEY,
+  ADVANCE_REASON_KEY,
+  type CounterSettings,
+  ledgerKeys,
+  originKeys,
+  paddedValue,
+} from '@sluice/contract';
 import { ConfigMap, controllerReference, KubeApiError, Lease, Namespace, StatefulSet } from '@sluice/runtime';
 import { describe, expect, test } from 'vitest';
-import { ADVANCE_KEY, ADVANCE_REASON_KEY } from '../sequence-counter/names.ts';
 import { type BackupItem, backUp, fromEarlierRelease, restore } from './cluster-backup.ts';
 import { type InMemoryOperator, inMemoryOperator } from './in-memory-operator.ts';
 

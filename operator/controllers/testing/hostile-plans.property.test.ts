@@ -1,5 +1,5 @@
 import { kinds, type OrderBook, type SequenceCounter } from '@sluice/api';
-import { backupKeys, dataLossKeys, quorumKeys } from '@sluice/contract';
+import { ADVANCE_KEY, ADVANCE_REASON_KEY, backupKeys, dataLossKeys, quorumKeys } from '@sluice/contract';
 import {
   controllerOf,
   defaultPlanSettings,
@@ -18,7 +18,6 @@ import { cases } from '../../../test-harness/tier.ts';
 import { valuesOf, violations } from '../../api/testing/schema-values.ts';
 import { plan as planBook } from '../order-book/plan.ts';
 import { specOf } from '../order-book/testing/world.ts';
-import { ADVANCE_KEY, ADVANCE_REASON_KEY } from '../sequence-counter/ledger.ts';
 import { plan as planCounter } from '../sequence-counter/plan.ts';
 import { noRoutes } from './no-routes.ts';
 

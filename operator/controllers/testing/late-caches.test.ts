@@ -23,7 +23,7 @@ import { appLabels, POD_FINALIZER, revisionName, revisionSelector } from '../app
 import { revisionOf } from '../app-deployment/revisions/revision-hash.ts';
 import { orderBookController } from '../order-book/controller.ts';
 import { sequenceCounterController } from '../sequence-counter/controller.ts';
-import { LEDGER_FINALIZER } from '../sequence-counter/names.ts';
+import { LEDGER_FINALIZER } from '../sequence-counter/ledger/binding.ts';
 import { cacheOf, contextOn } from './late-cache.ts';
 import { catalog } from './scenarios/catalog.ts';
 import { definitions } from './scenarios/definitions.ts';

@@ -9,8 +9,8 @@ import { readReport } from '../order-book/members/members.ts';
 import { childrenOf as childrenOfBook } from '../order-book/objects.ts';
 import { published } from '../order-book/publishing/publishing.ts';
 import { STEADY } from '../order-book/transition/state.ts';
-import { readLedger } from '../sequence-counter/ledger.ts';
-import { childrenOf as childrenOfCounter } from '../sequence-counter/objects.ts';
+import { childrenOf as childrenOfCounter } from '../sequence-counter/children/objects.ts';
+import { readLedger } from '../sequence-counter/ledger/marks.ts';
 
 const resource = (name: string, spec: object): KubeObject & { spec: object } => ({
   apiVersion: 'sluice.dev/v1alpha1',
@@ -77,9 +77,13 @@ describe.for(versions)('programs of $version', ({ version, orderBook, sequenceCo
   test('a counter replica gets only settings that it knows', () => {
     const counter = resource('numbers', sequenceCounter.spec) as SequenceCounter;
     const { environment, probes, file } = written(
-      childrenOfCounter(counter, {
+      childrenOfCounter({
+        counter,
+        statefulSet: undefined,
+        version: counter.spec.version,
         image: '',
-        members: 3,
+        replicas: 3,
+        memberCount: 3,
         externalStore: undefined,
         storeKey: '',
         defaultCounter: 'default',

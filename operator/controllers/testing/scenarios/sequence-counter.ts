@@ -4,7 +4,7 @@ import { type KubeObject, Lease, Pod, PodDisruptionBudget, Service } from '@slui
 import type { Stage, Write } from '@sluice/runtime/testing';
 import { maximalSequenceCounter } from '../../../api/testing/maximal-specs.ts';
 import { sequenceCounterController } from '../../sequence-counter/controller.ts';
-import { readLedger } from '../../sequence-counter/ledger.ts';
+import { readLedger } from '../../sequence-counter/ledger/marks.ts';
 import { type CounterPrograms, counterPrograms } from '../cluster/counter-programs.ts';
 import { type Act, type KindUnderTest, statefulChildren, statefulNames } from './build.ts';
 import { catalog } from './catalog.ts';

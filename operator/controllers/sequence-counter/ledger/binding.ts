@@ -10,14 +10,16 @@ import {
   STORE_KEY_PATTERN,
 } from '@sluice/contract';
 import { controllerOf, controllerReference, isOwn, type Lease } from '@sluice/runtime';
-import { labeledOwner } from '../children/labels.ts';
-import { DATA_VERSION_ANNOTATION } from '../framework/release-channel.ts';
+import { labeledOwner } from '../../children/labels.ts';
+import { DATA_VERSION_ANNOTATION } from '../../framework/release-channel.ts';
+import { ledgerLabels } from '../children/labels.ts';
 import { fixedSettingsAnnotation } from './fixed-settings.ts';
-import { LEDGER_FINALIZER, ledgerLabels } from './names.ts';
 import { originOf, statusLedgerUid } from './origin.ts';
 
 // Under deletionPolicy Retain the ledger has no owner reference, because foreground deletion removes dependents before any
 // finalizer runs. An annotation binds it to its SequenceCounter instead. All functions here are pure.
+
+export const LEDGER_FINALIZER = 'sluice.dev/ledger';
 
 /** The value of the ledger's UID annotation that marks it as unverified: a user must advance it before it is used. */
 export const UNVERIFIED = 'unverified';
@@ -115,13 +117,10 @@ export interface Retention {
   readonly counterUid: string;
   readonly isVerified: boolean;
   /** The version that the SequenceCounter ran. */
-  readonly version?: string;
+  readonly version?: string | undefined;
   /** The result of `fixedSettingsAnnotation`. */
   readonly fixedSettings?: Readonly<Record<string, string>>;
-  /**
-   * High-water marks from the SequenceCounter's status and its replicas' Leases. Lower marks in the ledger are raised
-   * to them.
-   */
+  /** High-water marks from the status and the replicas' Leases. Lower marks in the ledger are raised to them. */
   readonly marks?: ReadonlyMap<string, bigint>;
 }
 
@@ -156,9 +155,15 @@ export function retainedLedger(
   return { ...lease, metadata };
 }
 
-/** Only the name and the UID of the ledger, for effects that read it again before they write it. */
-export function referenceTo({ apiVersion, kind, metadata: { name, namespace = '', uid = '' } }: Lease): Lease {
-  return { apiVersion, kind, metadata: { name, namespace, uid } };
+/** Whether the operator has marked the ledger as unverified, as opposed to a backup tool having restored it. */
+export function isMarkedUnverified({ metadata }: Lease): boolean {
+  return metadata.annotations?.[originKeys.ledgerUid] === UNVERIFIED;
+}
+
+/** Only the name and the UID of the ledger and the metadata in `patch`, for effects that must not write its marks. */
+export function referenceTo({ apiVersion, kind, metadata }: Lease, patch: Partial<Lease['metadata']> = {}): Lease {
+  const { name, namespace = '', uid = '' } = metadata;
+  return { apiVersion, kind, metadata: { name, namespace, uid, ...patch } };
 }
 
 export function hasFinalizer({ metadata }: Lease): boolean {

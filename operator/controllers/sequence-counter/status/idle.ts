@@ -1,14 +1,13 @@
 import { ACTIVITY_EXPIRY_MS, activityKeys, memberName } from '@sluice/contract';
 import { type Lease, rfc3339 } from '@sluice/runtime';
-import { type IdleState, observedIdleState, reportedTimeMs, unreportedIdleState } from '../framework/idle.ts';
-import type { Model } from './assess.ts';
-import type { Observed } from './observe.ts';
+import { type IdleState, observedIdleState, reportedTimeMs, unreportedIdleState } from '../../framework/idle.ts';
+import type { Model } from '../assess.ts';
 
 /**
  * Derives the activity of a SequenceCounter from its replicas' reports. High-water marks cannot show it, because they
  * rise when a replica starts, and stand still while it issues numbers from a reserved block.
  */
-export function idleStateOf({ counter, members }: Observed, model: Model, nowMs: number): IdleState {
+export function idleStateOf({ counter, members, memberCount }: Model, nowMs: number): IdleState {
   const timeIn = (lease: Lease | undefined, key: string): number | undefined =>
     reportedTimeMs(lease?.metadata.annotations?.[key], nowMs);
   const stored = counter.status?.activity;
@@ -17,7 +16,7 @@ export function idleStateOf({ counter, members }: Observed, model: Model, nowMs:
   const known = uses.filter((timeMs) => timeMs !== undefined);
   const last = known.length === 0 ? undefined : { lastTime: rfc3339(Math.max(...known)) };
   const starts: number[] = [];
-  for (let ordinal = 0; ordinal < model.members; ordinal++) {
+  for (let ordinal = 0; ordinal < memberCount; ordinal++) {
     const name = memberName(counter.metadata.name, ordinal);
     const lease = members.find(({ metadata }) => metadata.name === name);
     const [sinceMs, reportedMs] = [timeIn(lease, activityKeys.since), timeIn(lease, activityKeys.reported)];

@@ -1,7 +1,7 @@
 import { PREVIOUS_RELEASE, RELEASE, SequenceCounter, supportedReleases } from '@sluice/api';
 import { type KubeObject, StatefulSet } from '@sluice/runtime';
 import { expect, test } from 'vitest';
-import { installation } from '../testing/previous-release/installation.ts';
+import { installation } from '../../testing/previous-release/installation.ts';
 
 test('the only replica of a counter with an external store runs until an upgraded one is ready', async () => {
   const { client, model, reconcile } = installation(supportedReleases);

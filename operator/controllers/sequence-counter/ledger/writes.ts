@@ -1,7 +1,15 @@
 import { SequenceCounter } from '@sluice/api';
 import { ledgerName, originKeys } from '@sluice/contract';
-import { controllerOf, keyOf, Lease, type ObjectKey, type ReconcileContext, retryOnConflict } from '@sluice/runtime';
-import { rejectionBy } from '../framework/failure-reporting.ts';
+import {
+  assertNewest,
+  controllerOf,
+  keyOf,
+  Lease,
+  type ObjectKey,
+  type ReconcileContext,
+  retryOnConflict,
+} from '@sluice/runtime';
+import { rejectionBy } from '../../framework/failure-reporting.ts';
 import {
   boundLedger,
   hasFinalizer,
@@ -13,19 +21,53 @@ import {
   UNVERIFIED,
   withoutFinalizer,
 } from './binding.ts';
-import { readLedger } from './ledger.ts';
+import { readLedger } from './marks.ts';
 
-// The writes that bind, retain and release a ledger. Replicas may be renewing it, so each one reads it again and uses compare-and-swap.
+/** A change to the ledger Lease. None uses server-side apply, which would overwrite the high-water marks. */
+export type LedgerChange = { readonly lease: Lease } & (
+  | { readonly kind: 'ReplaceLedger' | 'LabelLedger' | 'SendLedger' | 'BindLedger' | 'ReleaseLedger' }
+  | { readonly kind: 'CreatePlaceholder' | 'RecreateLedger' | 'DiscardLedger' }
+  | { readonly kind: 'RetainLedger'; readonly retention: Retention }
+);
 
 /** The value of a verified ledger's UID annotation while its Lease is being recreated. */
 const PENDING = 'pending';
 
-export function bindLedger(ctx: ReconcileContext, counter: SequenceCounter, observed: Lease): Promise<void> {
-  return updateLedger(ctx, observed, async (lease) => boundLedger(counter, lease));
+export async function changeLedger(
+  ctx: ReconcileContext,
+  counter: SequenceCounter,
+  change: LedgerChange,
+): Promise<unknown> {
+  const { client, signal } = ctx;
+  const { lease } = change;
+  const { uid = '', resourceVersion = '', labels, annotations } = lease.metadata;
+  // A stale cache may still show the previous SequenceCounter of this name, or an earlier deletionPolicy.
+  await assertNewest(ctx, SequenceCounter, counter);
+  switch (change.kind) {
+    case 'ReplaceLedger':
+      return client.replace(Lease, lease, { signal });
+    case 'LabelLedger':
+    case 'SendLedger':
+      // The precondition is the UID and not the resourceVersion, which changes with every renewal.
+      return client.mergePatch(Lease, keyOf(lease), { metadata: { uid, labels, annotations } }, { signal });
+    case 'BindLedger':
+      return updateLedger(ctx, lease, async (live) => boundLedger(counter, live));
+    case 'ReleaseLedger':
+      return releaseLedger(ctx, lease);
+    case 'RetainLedger':
+      return retainLedger(ctx, lease, change.retention);
+    case 'CreatePlaceholder':
+      return createRetained(ctx, lease);
+    case 'RecreateLedger':
+      await saveCopy(ctx, copyOf(lease, copyKey(keyOf(counter)), UNVERIFIED));
+      return recreateFromCopy(ctx, keyOf(counter));
+    case 'DiscardLedger':
+      return client.delete(Lease, keyOf(lease), { preconditions: { uid, resourceVersion }, signal });
+  }
 }
 
 /** Removes the finalizer, so that the garbage collector can delete the ledger with its owner. */
-export function releaseLedger(ctx: ReconcileContext, observed: Lease): Promise<void> {
+function releaseLedger(ctx: ReconcileContext, observed: Lease): Promise<void> {
   return updateLedger(ctx, observed, async (lease) => withoutFinalizer(lease));
 }
 
@@ -33,7 +75,7 @@ export function releaseLedger(ctx: ReconcileContext, observed: Lease): Promise<v
  * Detaches the ledger from its SequenceCounter. A ledger that is already being deleted cannot be kept, so it is saved in a second
  * Lease, released, and created again. After a crash, `releaseLeftovers` completes these steps.
  */
-export async function retainLedger(ctx: ReconcileContext, observed: Lease, retention: Retention): Promise<void> {
+async function retainLedger(ctx: ReconcileContext, observed: Lease, retention: Retention): Promise<void> {
   const key = { namespace: observed.metadata.namespace ?? '', name: retention.name };
   let isSaved = false;
   await updateLedger(ctx, observed, async (lease) => {
@@ -47,14 +89,8 @@ export async function retainLedger(ctx: ReconcileContext, observed: Lease, reten
   if (isSaved) await recreateFromCopy(ctx, key);
 }
 
-/** Creates a retained ledger again after it was deleted with its namespace. */
-export async function recreateLedger(ctx: ReconcileContext, key: ObjectKey, lease: Lease): Promise<void> {
-  await saveCopy(ctx, copyOf(lease, copyKey(key), UNVERIFIED));
-  await recreateFromCopy(ctx, key);
-}
-
 /** Creates a Lease, unless its namespace is being deleted: then there is nothing to retain. */
-export async function createRetained({ client, signal }: ReconcileContext, lease: Lease): Promise<Lease | undefined> {
+async function createRetained({ client, signal }: ReconcileContext, lease: Lease): Promise<Lease | undefined> {
   try {
     return await client.create(Lease, lease, { signal });
   } catch (error) {
@@ -108,6 +144,7 @@ export async function applyRecordedPolicy(ctx: ReconcileContext, name: string, l
   return retainLedger(ctx, lease, { name, counterUid, isVerified });
 }
 
+/** Replicas may be renewing the ledger, so it is read again and written by compare-and-swap. */
 async function updateLedger(
   { client, signal }: ReconcileContext,
   observed: Lease,

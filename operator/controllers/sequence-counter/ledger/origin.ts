@@ -1,7 +1,7 @@
 import type { SequenceCounter } from '@sluice/api';
-import { HOME, originKeys } from '@sluice/contract';
+import { ADVANCE_KEY, originKeys } from '@sluice/contract';
 import { defaultPlanSettings, type Lease } from '@sluice/runtime';
-import { ADVANCE_KEY, MAX_REQUEST_LENGTH } from './names.ts';
+import type { Placement } from './location.ts';
 
 // Backup tools drop the status and the UID of a SequenceCounter but keep its annotations. The operator therefore records in
 // annotations that the resource had a ledger, and recognizes a restored resource even if nothing else has been restored yet.
@@ -17,6 +17,9 @@ export interface Origin {
   /** A request to advance the ledger that was made for an earlier incident and must not be granted again. */
   readonly spentAdvance: string | undefined;
 }
+
+/** Limits an advance request, which is copied to other annotations. It fits 32 of the longest names and numbers. */
+export const MAX_REQUEST_LENGTH = 4_096;
 
 /** Placeholder for the original UID of a SequenceCounter that was exported under a release that did not record UIDs. */
 const UNKNOWN_UID = 'unknown';
@@ -36,18 +39,15 @@ export function originOf({ metadata, status }: SequenceCounter): Origin {
   };
 }
 
-/** A ledger that passed all checks, with the store that holds it and its key in that store. */
-export interface TrustedLedger {
-  readonly lease: Lease;
+interface OriginInput {
+  readonly counter: SequenceCounter;
+  readonly trusted: { readonly lease: Lease } | undefined;
   readonly storeKey: string;
-  readonly store: string;
+  readonly placement: Placement;
 }
 
 /** Returns the origin annotations to set on the SequenceCounter. Without a trusted ledger, existing ones are kept. */
-export function originAnnotations(
-  counter: SequenceCounter,
-  trusted: TrustedLedger | undefined,
-): Record<string, string | null> {
+export function originAnnotations({ counter, trusted, storeKey, placement }: OriginInput): Record<string, string | null> {
   const { uid = '', annotations = {} } = counter.metadata;
   const request = annotations[ADVANCE_KEY];
   const isGrantable = request !== undefined && request.length <= MAX_REQUEST_LENGTH;
@@ -56,9 +56,9 @@ export function originAnnotations(
     return {
       [originKeys.counterUid]: uid,
       [originKeys.ledgerUid]: trusted.lease.metadata.uid ?? '',
-      [originKeys.storeKey]: trusted.storeKey,
+      [originKeys.storeKey]: storeKey,
       [originKeys.fixedSettings]: trusted.lease.metadata.annotations?.[originKeys.fixedSettings] ?? null,
-      [originKeys.store]: trusted.store === HOME ? null : trusted.store,
+      [originKeys.store]: placement.current.type === 'Lease' ? null : placement.current.name,
       ...spentAdvance,
     };
   }

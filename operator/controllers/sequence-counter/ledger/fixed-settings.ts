@@ -1,16 +1,17 @@
 import type { SequenceCounter } from '@sluice/api';
 import {
   chooseDefaultCounter,
+  cycleText,
   findRedefinition,
   HIGH_PREFIX,
-  HOME,
+  type Marks,
   originKeys,
   parseJson,
   propertiesOf,
 } from '@sluice/contract';
 import type { Lease } from '@sluice/runtime';
-import type { Rejection } from '../framework/acceptance.ts';
-import { placementOf } from './placement.ts';
+import type { Rejection } from '../../framework/acceptance.ts';
+import { placementOf } from './location.ts';
 
 // The CRD compares a spec only with the previous one, so it misses a counter or a SequenceCounter that is removed and
 // added again. The ledger therefore records the settings whose change could repeat numbers. All functions here are pure.
@@ -36,13 +37,12 @@ export function fixedSettingsAnnotation(counter: SequenceCounter, ledger: Lease 
   for (const entry of counters) {
     const earlier = settings.get(entry.name) ?? {};
     // A spec that contradicts the record is rejected.
-    if (isBinding && changedSettings(entry, earlier, undefined) !== undefined) continue;
+    if (isBinding && changedSettings(entry, earlier) !== undefined) continue;
     const { isDefault } = earlier;
     if (entry.series !== undefined) settings.set(entry.name, { isDefault, parts: partsOf(entry) });
     else if (entry.cycle === true) settings.set(entry.name, { isDefault, cycle: cycleOf(entry), max: entry.max });
   }
-  const { now, wanted, isRehearsal } = placementOf(counter, ledger);
-  const isLeaving = now !== HOME && now !== wanted && !isRehearsal;
+  const { isLeaving } = placementOf(counter, ledger);
   for (const name of isLeaving ? familiesOf(counter, ledger) : []) {
     if (!counters.some((entry) => entry.name === name))
       settings.set(name, { ...settings.get(name), isLeftBehind: true });
@@ -83,11 +83,7 @@ export function isRecordedBy(counter: SequenceCounter, ledger: Lease | undefined
 }
 
 /** Rejects a spec that could repeat the numbers of `ledger`, whose high-water marks are `highs`. */
-export function fixedSettingsRejection(
-  counter: SequenceCounter,
-  ledger: Lease,
-  highs: ReadonlyMap<string, bigint> | undefined,
-): Rejection | undefined {
+export function fixedSettingsRejection(counter: SequenceCounter, ledger: Lease, highs?: Marks): Rejection | undefined {
   const recorded = recordedFor(counter, ledger);
   for (const entry of counter.spec.counters) {
     const earlier = changedSettings(entry, recorded.get(entry.name) ?? {}, highs?.get(entry.name));
@@ -102,12 +98,9 @@ export function fixedSettingsRejection(
   return undefined;
 }
 
-/** Describes the recorded settings if `counter` must not replace them. A counter that stops cycling continues above them. */
-function changedSettings(
-  counter: Counter,
-  { parts, isLeftBehind, cycle, max }: FixedSettings,
-  high: bigint | undefined,
-): string | undefined {
+/** Describes the recorded settings if `counter` must not replace them. Without `high`, a cycle may have wrapped. */
+function changedSettings(counter: Counter, settings: FixedSettings, high?: bigint): string | undefined {
+  const { parts, isLeftBehind, cycle, max } = settings;
   if (isLeftBehind === true) return 'series that stayed in the database from which the ledger was migrated';
   const earlier = {
     parts: Array.isArray(parts) ? parts : undefined,
@@ -122,7 +115,7 @@ function partsOf({ series }: Counter): string[] {
 }
 
 function cycleOf({ start, step, min = start, max }: Counter): string {
-  return `start ${start}, step ${step}, min ${min} and max ${max}`;
+  return cycleText({ start, step, min, max });
 }
 
 function isBoundTo({ metadata }: SequenceCounter, ledger: Lease | undefined): boolean {
