@@ -2,7 +2,7 @@ import { CodedError } from '@sluice/kit';
 import { orderView } from '../api/rest/views.ts';
 import { errors } from '../errors.ts';
 import type { Exchange, Outcome } from '../exchange/exchange.ts';
-import type { Ledger } from '../exchange/ledger/ledger.ts';
+import type { BalanceLedger } from '../exchange/ledger/ledger.ts';
 import type { Market } from '../exchange/market.ts';
 import type { Order } from '../exchange/order.ts';
 
@@ -39,7 +39,7 @@ export function found(order: Order | undefined): Order {
 }
 
 /** Throws SLUICE_BALANCES_DISABLED unless the order book keeps balances. */
-export function ledgerOf({ ledger }: Exchange): Ledger {
+export function ledgerOf({ ledger }: Exchange): BalanceLedger {
   if (!ledger.isOn) throw new CodedError(errors.balancesDisabled);
   return ledger;
 }

@@ -17,7 +17,7 @@ import { clearResult, createResult, type EntryResult } from './entry-result.ts';
 import { EventPublisher } from './event-publisher.ts';
 import type { LedgerCommand } from './ledger/commands.ts';
 import { ALL_SYMBOLS } from './ledger/fees.ts';
-import { Ledger, type Transferred } from './ledger/ledger.ts';
+import { BalanceLedger, type Transferred } from './ledger/ledger.ts';
 import { OrderFunds } from './ledger/order-funds.ts';
 import type { ExchangeListener } from './listener.ts';
 import { Market } from './market.ts';
@@ -140,7 +140,7 @@ export class Exchange {
   private readonly events = new EventPublisher(this.orders);
   private readonly result = createResult();
   readonly keys = new ApiKeys();
-  readonly ledger = new Ledger(this.orders.accounts, this.events);
+  readonly ledger = new BalanceLedger(this.orders.accounts, this.events);
   readonly funds = new OrderFunds(this.ledger, this.orders);
   private readonly fills = new Fills(this.orders, this.events, this.result, this.funds);
   private readonly entry = new OrderEntry(this.marketList, this.orders, this.fills, this.result, this.funds);

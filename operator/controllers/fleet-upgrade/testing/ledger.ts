@@ -25,7 +25,7 @@ export function noViolations(): Violations {
 }
 
 /** Records when each member changed its version, and judges that without the operator's code or progress counts. */
-export class Ledger {
+export class UpgradeRecord {
   readonly violations = noViolations();
   private readonly members: readonly Member[];
   private readonly readyAt = new Map<Member, number>();

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { byTier } from '../../../../test-harness/tier.ts';
-import { Ledger, noViolations } from './ledger.ts';
+import { noViolations, UpgradeRecord } from './ledger.ts';
 import { simulate } from './simulation.ts';
 
 test('random fleets are upgraded without breaking a rule, through halts, pauses and operator restarts', async () => {
@@ -32,7 +32,7 @@ test('the ledger counts every kind of violation', () => {
     member('closed', { windows }),
     member('pinned', { policy: 'never' }),
   ];
-  const ledger = new Ledger([broken, closed, pinned, member('forgotten')]);
+  const ledger = new UpgradeRecord([broken, closed, pinned, member('forgotten')]);
   const spec = { waves: [1, 100], maxConcurrent: 2, soakSeconds: 600, paused: false };
   const noon = Date.parse('2027-01-01T12:00:00Z');
   ledger.recordUpgrade(broken, { spec } as never, noon);

@@ -4,7 +4,7 @@ import { ApiServerModel, createModelCluster, seededRandom, VirtualClock } from '
 import { definitions } from '../../testing/scenarios/definitions.ts';
 import { startInMemory } from '../../testing/start-in-memory.ts';
 import { fleetUpgradeController } from '../controller.ts';
-import { Ledger, type Violations } from './ledger.ts';
+import { UpgradeRecord, type Violations } from './ledger.ts';
 import { type Member, NEW_VERSION, objectOf, pick, populationOf, SELECTED_LABELS, startTimeOf } from './population.ts';
 import { images, type Pods, resourceOf, standInController } from './stand-in.ts';
 
@@ -39,7 +39,7 @@ export async function simulate(seed: number, size: number): Promise<Outcome> {
   const namespaces = [...new Set(members.map(({ namespace }) => namespace))];
   const model = new ApiServerModel({ clock, random, crds: definitions, namespaces, historyLimit: 1_000 });
   const { client } = createModelCluster(model, { userAgent: 'user' });
-  const ledger = new Ledger(members);
+  const ledger = new UpgradeRecord(members);
   const current = (): FleetUpgrade => model.peek(FleetUpgrade, key) as FleetUpgrade;
   const memberNamed = (name: string): Member => byName.get(name) as Member;
   const pods: Pods = {

@@ -13,8 +13,8 @@ import { tracingEnvironment } from '../../children/tracing.ts';
 import { IMAGE_ANNOTATION, requestedImage } from '../../children/workload-container.ts';
 import type { ExternalStore } from '../ledger/location.ts';
 import { CONFIG_FILE, CONFIG_FOLDER, configDigest, STORE_FOLDER } from './config.ts';
-import { counterChild, counterLabels } from './labels.ts';
 import type { ChildrenInput } from './input.ts';
+import { counterChild, counterLabels } from './labels.ts';
 
 type PodSpec = NonNullable<NonNullable<StatefulSet['spec']>['template']['spec']>;
 

@@ -47,7 +47,12 @@ interface OriginInput {
 }
 
 /** Returns the origin annotations to set on the SequenceCounter. Without a trusted ledger, existing ones are kept. */
-export function originAnnotations({ counter, trusted, storeKey, placement }: OriginInput): Record<string, string | null> {
+export function originAnnotations({
+  counter,
+  trusted,
+  storeKey,
+  placement,
+}: OriginInput): Record<string, string | null> {
   const { uid = '', annotations = {} } = counter.metadata;
   const request = annotations[ADVANCE_KEY];
   const isGrantable = request !== undefined && request.length <= MAX_REQUEST_LENGTH;

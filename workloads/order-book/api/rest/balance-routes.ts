@@ -4,7 +4,7 @@ import * as Type from 'typebox';
 import { ledgerOf } from '../../admission/rejections.ts';
 import { errors } from '../../errors.ts';
 import type { Asset } from '../../exchange/ledger/asset.ts';
-import type { Ledger } from '../../exchange/ledger/ledger.ts';
+import type { BalanceLedger } from '../../exchange/ledger/ledger.ts';
 import { streamAccounts } from './account-list.ts';
 import { ADMIN_SCOPE, type AdminRoutesOptions } from './admin-routes.ts';
 import { accountHeader, accountOf, accountParameter, namedAccount } from './request.ts';
@@ -67,7 +67,7 @@ export function addBalanceRoutes(app: FastifyInstance, options: AdminRoutesOptio
   addTransferRoutes(app, options);
 }
 
-function transferIdsView({ transfers: { remembered, capacity, forgottenThroughMs } }: Ledger): object {
+function transferIdsView({ transfers: { remembered, capacity, forgottenThroughMs } }: BalanceLedger): object {
   const forgottenThrough = forgottenThroughMs === 0 ? undefined : new Date(forgottenThroughMs).toISOString();
   return { remembered, capacity, forgottenThrough };
 }

@@ -9,7 +9,7 @@ import type { Exchange } from '../../exchange/exchange.ts';
 import type { Asset } from '../../exchange/ledger/asset.ts';
 import { isWideTransfer, type TransferCommand } from '../../exchange/ledger/commands.ts';
 import { FIRST_MAX_SUPPLY } from '../../exchange/ledger/first-version.ts';
-import { type Ledger, MAX_SUPPLY, type Transferred } from '../../exchange/ledger/ledger.ts';
+import { type BalanceLedger, MAX_SUPPLY, type Transferred } from '../../exchange/ledger/ledger.ts';
 import type { CommandRequest } from '../commands.ts';
 import { commandsOf } from '../commands.ts';
 import { ADMIN_SCOPE, type AdminRoutesOptions, administer } from './admin-routes.ts';
@@ -133,14 +133,14 @@ function explainBlock(error: unknown): never {
 }
 
 /** The ledger would reject it too, but with a message whose cause may no longer apply. */
-function finalRejectionOf({ transfers }: Ledger, command: TransferCommand): CodedError | undefined {
+function finalRejectionOf({ transfers }: BalanceLedger, command: TransferCommand): CodedError | undefined {
   const known = transfers.find(command.id);
   if (known === undefined || known.outcome === 'applied' || !known.hasTerms(command)) return undefined;
   const message = `This transfer was finally rejected at ${new Date(known.timeMs).toISOString()}. To try again, use a new ID.`;
   return new CodedError(errors[known.outcome], message);
 }
 
-function lookUp({ transfers, assets }: Ledger, id: string, createdMs: number | undefined): object {
+function lookUp({ transfers, assets }: BalanceLedger, id: string, createdMs: number | undefined): object {
   const recent = transfers.recent.get(id);
   if (recent !== undefined) return { status: 'applied', ...transferView(recent, assets.get(recent.asset) as Asset) };
   const known = transfers.find(id);
@@ -190,7 +190,7 @@ function commandOf(body: TransferBody, options: AdminRoutesOptions): TransferCom
   return command;
 }
 
-function needsUpgrade(command: TransferCommand, { total, unit }: Asset, { transfers }: Ledger): boolean {
+function needsUpgrade(command: TransferCommand, { total, unit }: Asset, { transfers }: BalanceLedger): boolean {
   const isNewDeposit = command.type === 'deposit' && transfers.find(command.id) === undefined;
   return isWideTransfer(command) || (isNewDeposit && total / unit + command.amount > FIRST_MAX_SUPPLY);
 }

@@ -41,7 +41,7 @@ export interface Transferred {
 }
 
 /** The assets, balances, fees and transfers of an exchange. `OrderFunds` applies the effects of orders to it. */
-export class Ledger {
+export class BalanceLedger {
   readonly assets = new Map<string, Asset>();
   readonly balances = new Balances();
   readonly fees = new Fees();

@@ -7,7 +7,7 @@ import type { OrderRegistry } from '../storage/order-registry.ts';
 import { ACCOUNT, FILLED, OPEN, PRICE, QUANTITY, STATE } from '../storage/order-table.ts';
 import { MARKET_BIT, SIDE_BIT } from '../terms.ts';
 import { amountOf, type Increment, type Settlement } from './asset.ts';
-import type { Ledger } from './ledger.ts';
+import type { BalanceLedger } from './ledger.ts';
 
 /** In place of a partner: the partner has traded, so the order holds nothing and is about to be canceled. */
 const RELEASED = -1;
@@ -41,12 +41,12 @@ export class OrderFunds {
   /** The two sides of the last settled trade. The maker's is settled first. */
   readonly maker = new SettledFill();
   readonly taker = new SettledFill();
-  private readonly ledger: Ledger;
+  private readonly ledger: BalanceLedger;
   private readonly orders: OrderRegistry;
   /** Maps the slot of each linked order to that of its partner. */
   private readonly partners = new Map<number, number>();
 
-  constructor(ledger: Ledger, orders: OrderRegistry) {
+  constructor(ledger: BalanceLedger, orders: OrderRegistry) {
     this.ledger = ledger;
     this.orders = orders;
   }

@@ -4,7 +4,7 @@ import type { BrokerServer } from '../../../../test-harness/servers/server.ts';
 import { leaderAmong, type Member } from '../../../order-book/members/testing/pods.ts';
 import { type Environment, patience, read, untilIngested } from './environment.ts';
 import { type Claim, isHonest } from './honesty.ts';
-import { compare, type Entry, type Ledger } from './ledger.ts';
+import { compare, type Entry, type TradeRecord } from './ledger.ts';
 import { probe } from './probe.ts';
 import { loseData, restoreBook } from './timelines.ts';
 import type { Trader } from './trader.ts';
@@ -102,7 +102,7 @@ export async function tradeUnderFaults(
 async function findFalseClaims(
   claims: readonly Claim[],
   account: string,
-  ledgers: readonly Ledger[],
+  ledgers: readonly TradeRecord[],
 ): Promise<Claim[]> {
   const falseClaims: Claim[] = [];
   for (const claim of claims) {
@@ -119,7 +119,7 @@ async function restart(server: BrokerServer): Promise<void> {
 }
 
 /** Reads the whole history through its API, and compares it with the client's ledger. */
-export async function judge(environment: Environment, ledger: Ledger): Promise<Verdict> {
+export async function judge(environment: Environment, ledger: TradeRecord): Promise<Verdict> {
   await untilIngested(environment, ledger.lastCommand);
   const check = async (expected: readonly Entry[], name: string, query: string, account?: string) =>
     compare(expected, await readAll(environment, name, query, account));

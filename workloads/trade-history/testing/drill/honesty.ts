@@ -1,10 +1,10 @@
-import type { Ledger } from './ledger.ts';
+import type { TradeRecord } from './ledger.ts';
 
 /** A response with the position of one account, as the client received it. */
 export interface Claim {
   readonly sentMs: number;
   /** The `sluice-min-sequence` of the request and the ledger that it came from, if it had one. */
-  readonly required?: { readonly sequence: number; readonly ledger: Ledger } | undefined;
+  readonly required?: { readonly sequence: number; readonly ledger: TradeRecord } | undefined;
   readonly sequence: number;
   readonly timeMs: number;
   readonly complete: boolean;
@@ -16,7 +16,7 @@ export interface Claim {
 const MAX_LAG_MS = 10_000;
 
 /** Reports whether the response was true of one of the book's timelines. `ledgers` has one for each, oldest first. */
-export function isHonest(claim: Claim, account: string, ledgers: readonly Ledger[]): boolean {
+export function isHonest(claim: Claim, account: string, ledgers: readonly TradeRecord[]): boolean {
   const { sentMs, required, sequence, timeMs, complete, traded } = claim;
   if (complete && sentMs - timeMs > MAX_LAG_MS) return false;
   if (required !== undefined && sequence < required.sequence) return false;

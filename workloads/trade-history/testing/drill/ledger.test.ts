@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { isHonest } from './honesty.ts';
-import { compare, Ledger } from './ledger.ts';
+import { compare, TradeRecord } from './ledger.ts';
 
 test('the comparison finds missing, repeated and altered entries', () => {
   const expected = [1, 2, 3].map((number) => ({ number, side: 'buy' }));
@@ -13,7 +13,7 @@ test('the check of a response finds a missing fill, a false time and a timeline 
   const order = (id: number, acknowledgedMs: number) =>
     ({ account: 'a', side: 'buy', orderId: `${id}`, acknowledgedMs }) as const;
   const orders = [order(3, 100), order(5, 200)];
-  const lost = new Ledger(
+  const lost = new TradeRecord(
     orders.map((one, at) => ({ number: at + 1, price: 1, quantity: 1, time: '', parties: [one] })),
     orders,
   );

@@ -17,7 +17,7 @@ interface Trade {
 export type Entry = Readonly<Record<string, string | number>>;
 
 /** The client's record, from which it calculates what the history must report. It uses no product code. */
-export class Ledger {
+export class TradeRecord {
   readonly trades: Trade[];
   readonly orders: Party[];
   /** The number of the last trade that the book has issued. */
@@ -28,10 +28,10 @@ export class Ledger {
   }
 
   /** Returns the ledger of a timeline that continues after command `sequence`. */
-  through(sequence: number, { reusesNumbers }: { reusesNumbers: boolean }): Ledger {
+  through(sequence: number, { reusesNumbers }: { reusesNumbers: boolean }): TradeRecord {
     const isKept = ({ orderId }: Party): boolean => Number(orderId) <= sequence;
     const trades = this.trades.filter(({ parties }) => parties.every(isKept));
-    return new Ledger(trades, this.orders.filter(isKept), reusesNumbers ? undefined : this.lastTrade);
+    return new TradeRecord(trades, this.orders.filter(isKept), reusesNumbers ? undefined : this.lastTrade);
   }
 
   /** Returns the quantity that the account has bought and sold up to command `sequence`. */

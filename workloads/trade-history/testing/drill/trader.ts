@@ -1,11 +1,11 @@
 import { eventually, HopelessError, type Random } from '@sluice/runtime/clock';
 import { type Environment, patience } from './environment.ts';
-import { Ledger, type Party } from './ledger.ts';
+import { type Party, TradeRecord } from './ledger.ts';
 
 /** Trades for several accounts on an otherwise empty book, so it knows every trade from its own orders. */
 export class Trader {
   /** The ledger of the book's current timeline, and those of all timelines. */
-  ledger = new Ledger();
+  ledger = new TradeRecord();
   readonly ledgers = [this.ledger];
   readonly accounts: readonly string[];
   private readonly environment: Environment;

@@ -13,7 +13,7 @@ import { type LocationFlags, targetOf } from '../../location.ts';
 import type { Target } from '../../target.ts';
 import { acceleratedClock, type BackupPod, startBackupPod } from '../backup-pod.ts';
 import { type StoreProxy, startStoreProxy } from '../store-proxy.ts';
-import type { Ledger, Request } from './ledger.ts';
+import type { OrderRecord, Request } from './ledger.ts';
 import { LoadedBook } from './loaded-book.ts';
 
 /** The time within which the backup pod must report a fault, or recover from one. */
@@ -21,7 +21,7 @@ const WAIT_LIMIT_MS = 60_000;
 
 /** An order book under load, its backup pod, and a real S3 server, all on loopback. */
 export class DrillEnvironment {
-  readonly ledgers: Ledger[] = [];
+  readonly ledgers: OrderRecord[] = [];
   readonly proxy: StoreProxy;
   /** Direct access to the S3 bucket, bypassing the proxy that injects faults. */
   readonly bucket: Target;

@@ -6,7 +6,7 @@ import { listHistories } from '../../histories.ts';
 import type { LocationFlags } from '../../location.ts';
 import { keyFromPassphrase } from '../../secrets.ts';
 import { DrillEnvironment } from './drill-environment.ts';
-import type { Ledger, Request } from './ledger.ts';
+import type { OrderRecord, Request } from './ledger.ts';
 
 export interface DrillResult {
   cycles: number;
@@ -46,7 +46,7 @@ class Drill {
   private readonly result: DrillResult;
   private keys = 0;
   /** The client's records of the order books for which the drill deleted or corrupted a backup object. */
-  private readonly damaged = new Set<Ledger>();
+  private readonly damaged = new Set<OrderRecord>();
   /** The failures that the backup service reported in its Lease during the current fault injection cycle. */
   private readonly reported = new Map<string, string | undefined>();
 
@@ -203,7 +203,7 @@ class Drill {
   private async checkRandomTargets(): Promise<void> {
     const { bucket, ledgers } = this.environment;
     for (let index = 0; index < RANDOM_RESTORES; index++) {
-      const ledger = ledgers.at(index < 2 ? -1 : this.between(0, ledgers.length - 1)) as Ledger;
+      const ledger = ledgers.at(index < 2 ? -1 : this.between(0, ledgers.length - 1)) as OrderRecord;
       const [{ range } = {}] = await listHistories(bucket, { namespace: 'ns', book: 'spot', uid: ledger.uid });
       if (range === undefined) throw new Error(`${ledger.uid} has no restorable range.`);
       const request =
@@ -214,7 +214,7 @@ class Drill {
     }
   }
 
-  private async check(ledger: Ledger, request: Request, overrides: Partial<LocationFlags> = {}): Promise<void> {
+  private async check(ledger: OrderRecord, request: Request, overrides: Partial<LocationFlags> = {}): Promise<void> {
     const what = `the restore of ${ledger.uid} to ${JSON.stringify(request)}`;
     this.result.restores++;
     try {

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { Exchange } from '../../../exchange/exchange.ts';
 import { listing, place } from '../../../exchange/testing/command-flow.ts';
-import { Ledger } from './ledger.ts';
+import { OrderRecord } from './ledger.ts';
 
-const ledger = new Ledger('uid');
+const ledger = new OrderRecord('uid');
 for (const id of [3, 4, 5])
   ledger.orders.push({ id, clientOrderId: `o${id}`, sentMs: id * 10, acknowledgedMs: id * 10 + 2 });
 

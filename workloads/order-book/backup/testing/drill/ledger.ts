@@ -19,7 +19,7 @@ interface Loss {
 }
 
 /** The client's record of the orders that one order book (`uid`) acknowledged. Restores are checked against it. */
-export class Ledger {
+export class OrderRecord {
   readonly uid: string;
   /** The acknowledged orders, sorted by ID. All of them stay open in the order book. */
   readonly orders: AcknowledgedOrder[] = [];

@@ -2,14 +2,14 @@ import { type Clock, pause, systemClock } from '@sluice/runtime/clock';
 import { leaderAmong, type Pods, place, startPods } from '../../../members/testing/pods.ts';
 import type { LeaderLease } from '../../../service/leader-lease.ts';
 import { prepareBackups } from '../backup-pod.ts';
-import { Ledger } from './ledger.ts';
+import { OrderRecord } from './ledger.ts';
 
 const ORDER_PAUSE_MS = 25;
 
 /** A real order book with its replicated log, and a client that keeps placing orders over REST. */
 export class LoadedBook {
   readonly pods: Pods;
-  readonly ledger: Ledger;
+  readonly ledger: OrderRecord;
   private readonly leases: readonly LeaderLease[];
   private readonly load: Promise<void>;
   private inFlight: Promise<unknown> = Promise.resolve();
@@ -17,7 +17,7 @@ export class LoadedBook {
 
   private constructor(pods: Pods, uid: string, clock: Clock) {
     this.pods = pods;
-    this.ledger = new Ledger(uid);
+    this.ledger = new OrderRecord(uid);
     this.leases = prepareBackups(pods, clock);
     this.load = this.placeOrders();
   }
