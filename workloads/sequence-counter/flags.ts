@@ -73,7 +73,7 @@ export function counterCommand(version: string, actions?: Actions): Command {
       '--state-dir <folder>',
       'with --data or --ledger: keep a copy of the high-water marks here to detect a restored or deleted ledger (default: $XDG_STATE_HOME/sluice-counter or ~/.local/state/sluice-counter)',
     )
-    .option('--no-state-dir', 'do not keep a copy of the high-water marks outside the ledger')
+    .option('--no-state-dir', 'keep no such copy, and accept that a restored ledger can repeat numbers')
     .addOption(
       new Option(
         '--config <file>',
