@@ -61,8 +61,8 @@ spec:
                       message: must be an image reference without spaces, such as "registry.example/app:1.4.2"
                 upgrade:
                   type: string
-                  description: Whether a FleetUpgrade may replace version and image. Fleet allows it. Never pins the application to the
-                    version that it has. If unset, version and image always apply.
+                  description: 'When a change of version is rolled out, with the changes that accompany it: when a FleetUpgrade admits it
+                    (Fleet), or only by "kubectl sluice fleet release" (Never). If unset, immediately.'
                   enum:
                     - Fleet
                     - Never
@@ -1191,64 +1191,62 @@ spec:
                       type: string
                       description: "AppDeployment only: time at which spec.activityQuery last returned a result."
                       format: date-time
-                fleetRelease:
+                selectedVersion:
+                  type: string
+                  description: Version that the application runs or rolls out. It differs from spec.version while that is held.
+                  minLength: 1
+                  maxLength: 63
+                admission:
                   type: object
-                  description: The version and image that a FleetUpgrade selected. They replace those in the spec until spec.version or
-                    spec.image changes, or spec.upgrade is removed.
+                  description: The FleetUpgrade that admitted the latest change of version.
                   required:
-                    - version
-                    - image
-                    - replaces
+                    - fleetUpgradeName
+                    - fleetUpgradeUID
                   properties:
-                    version:
-                      type: string
-                      description: Application version.
-                      minLength: 1
-                      maxLength: 63
-                    image:
-                      type: string
-                      description: Container image.
-                      minLength: 1
-                      maxLength: 512
                     fleetUpgradeName:
                       type: string
-                      description: Name of the FleetUpgrade. Unset after a rollback.
+                      description: Name of the FleetUpgrade.
                       minLength: 1
                       maxLength: 253
-                    replaces:
+                    fleetUpgradeUID:
+                      type: string
+                      description: UID of the FleetUpgrade.
+                      minLength: 1
+                      maxLength: 64
+                    previousRevision:
+                      type: string
+                      description: Hash of the revision to return to if the FleetUpgrade halts.
+                      minLength: 1
+                      maxLength: 63
+                    undone:
+                      type: boolean
+                      description: True if the FleetUpgrade halted, so that the application returns to previousRevision.
+                heldRevision:
+                  type: object
+                  description: The revision that the application stays on while spec.version is held.
+                  required:
+                    - hash
+                    - annotations
+                  properties:
+                    hash:
+                      type: string
+                      description: Hash of the revision.
+                      minLength: 1
+                      maxLength: 63
+                    annotations:
                       type: object
-                      description: The values in the spec that this release replaces.
-                      required:
-                        - version
-                        - image
-                      properties:
-                        version:
-                          type: string
-                          description: Application version.
-                          minLength: 1
-                          maxLength: 63
-                        image:
-                          type: string
-                          description: Container image.
-                          minLength: 1
-                          maxLength: 512
-                    previous:
-                      type: object
-                      description: The release to return to if this one fails. Unset after a rollback.
-                      required:
-                        - version
-                        - image
-                      properties:
-                        version:
-                          type: string
-                          description: Application version.
-                          minLength: 1
-                          maxLength: 63
-                        image:
-                          type: string
-                          description: Container image.
-                          minLength: 1
-                          maxLength: 512
+                      description: Annotations of its ReplicaSet, from which that is created again if it is deleted.
+                      maxProperties: 8
+                      additionalProperties:
+                        type: string
+                        maxLength: 262144
+                catchUp:
+                  type: boolean
+                  description: True if the application had no replicas while it waited, so that a completed FleetUpgrade still admits it.
+                fleetRelease:
+                  type: object
+                  description: Written only by release 1.0.0 of the operator.
+                  x-kubernetes-preserve-unknown-fields: true
                 servingReplicas:
                   type: integer
                   description: Number of pods that receive traffic when they are ready, which excludes previews and the idle side of a
@@ -1910,8 +1908,8 @@ spec:
       additionalPrinterColumns:
         - name: Version
           type: string
-          jsonPath: .spec.version
-          description: Desired application version.
+          jsonPath: .status.revisions[?(@.readyReplicas>0)].version
+          description: Version that has ready pods. During a rollout, the new one as soon as it has any.
         - name: Ready
           type: string
           jsonPath: .status.conditions[?(@.type=="Ready")].status
@@ -1947,8 +1945,8 @@ spec:
           jsonPath: .status.conditions[?(@.type=="Ready")].reason
           description: Reason of the Ready condition.
           priority: 1
-        - name: Fleet-Version
+        - name: Desired
           type: string
-          jsonPath: .status.fleetRelease.version
-          description: Version that a FleetUpgrade selected, which replaces the desired one.
+          jsonPath: .spec.version
+          description: Desired application version.
           priority: 1

@@ -1,4 +1,4 @@
-import { type AppDeployment, type KindName, type OrderBook, releaseOf, type Workload } from '@sluice/api';
+import { type AppDeployment, type KindName, type OrderBook, selectedVersionOf, type Workload } from '@sluice/api';
 import { defineMetrics } from '@sluice/runtime/telemetry';
 import { Gauge, type Registry } from 'prom-client';
 import {
@@ -19,7 +19,7 @@ export const resourceMetrics = defineMetrics({
   info: {
     type: 'gauge',
     name: 'sluice_resource_info',
-    help: 'One series per Sluice resource, with its spec.version in the version label, or the version that a FleetUpgrade selected for an application. The value is always 1.',
+    help: 'One series per Sluice resource, with its spec.version in the version label, or the status.selectedVersion of an application. The value is always 1.',
     labels: [...identity, 'version'],
   },
   condition: {
@@ -166,7 +166,7 @@ function is<K extends KindName>(kind: K, resource: Workload): resource is Worklo
 }
 
 function versionOf(resource: Workload): string {
-  return is('AppDeployment', resource) ? releaseOf(resource).version : resource.spec.version;
+  return is('AppDeployment', resource) ? selectedVersionOf(resource) : resource.spec.version;
 }
 
 function nameOf({ metadata }: Workload) {

@@ -8,6 +8,7 @@ import { readAssessments } from '../status/read-assessments.ts';
 import { fleetTable } from './fleet-table.ts';
 import { addIdleCommand } from './idle-command.ts';
 import { addNodeCommands } from './node-commands.ts';
+import { addReleaseCommand } from './release-command.ts';
 
 export function addFleetCommand({ program, action }: Plugin): void {
   const fleet = program
@@ -19,6 +20,7 @@ export function addFleetCommand({ program, action }: Plugin): void {
     .addOption(outputOption())
     .addHelpText('after', '\nExits with 1 if any resource has a problem, and with 0 otherwise.')
     .action(action(showFleet));
+  addReleaseCommand(fleet, action);
   addIdleCommand(fleet, action);
   addNodeCommands(fleet, action);
 }

@@ -1,4 +1,4 @@
-import type { AppDeployment } from '@sluice/api';
+import { type AppDeployment, isWaiting } from '@sluice/api';
 import {
   RESTART_AT_ANNOTATION,
   RESTARTED_ANNOTATION,
@@ -32,6 +32,7 @@ export function planAction(app: AppDeployment, action: Action, nowMs: number): C
   const { lastRollout, currentRevision } = app.status ?? {};
   const target = `revision=${currentRevision}`;
   if (action === rolloutActions.retry) {
+    if (app.status?.admission?.undone === true && isWaiting(app)) return planAdmit(app, nowMs);
     if (lastRollout?.aborted === undefined) throw new DeployError(`${name} has no aborted rollout to retry`);
     return annotate(
       requestText(action, nowMs, target),
@@ -50,6 +51,14 @@ export function planAction(app: AppDeployment, action: Action, nowMs: number): C
     const isSameRollout = after?.startTime === startTime && after.aborted === undefined;
     return isSameRollout && (after.stepsDone ?? 0) >= (isAll ? steps : stepsDone + 1);
   });
+}
+
+/** Plans the rollout of a version that `spec.upgrade` holds. */
+export function planAdmit(app: AppDeployment, nowMs: number): CommandPlan {
+  requireActive(app);
+  const { version } = app.spec;
+  const request = requestText(rolloutActions.admit, nowMs, `version=${version}`);
+  return annotate(request, `rolling out version ${version}`, (after) => after?.to === version);
 }
 
 function planAbort(app: AppDeployment, nowMs: number): CommandPlan {
@@ -75,14 +84,14 @@ export function planPause(app: AppDeployment, paused: boolean): CommandPlan {
 
 /**
  * Plans `rollout restart`, which normally creates a revision from the current spec. While the spec describes a version
- * that is aborted or not yet promoted, that would not restart the stable pods, so the pods are replaced in place.
+ * that is held, aborted or not yet promoted, that would not restart the stable pods, so the pods are replaced in place.
  */
 export function planRestart(app: AppDeployment, nowMs: number): CommandPlan {
   requireActive(app);
   const { resourceVersion } = app.metadata;
   const { aborted, steps = 0, stepsDone = 0 } = app.status?.lastRollout ?? {};
   const isGated = app.status?.conditions?.some(({ reason }) => reason === 'GateRunning') === true;
-  if (aborted !== undefined || stepsDone < steps || isGated) {
+  if (aborted !== undefined || stepsDone < steps || isGated || isWaiting(app)) {
     return {
       write: { patch: { metadata: { annotations: { [RESTART_AT_ANNOTATION]: new Date(nowMs).toISOString() } } } },
       message: 'restarting the pods of every running version, one at a time. The rollout keeps its state',

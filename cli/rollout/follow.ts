@@ -1,4 +1,4 @@
-import { AppDeployment } from '@sluice/api';
+import { AppDeployment, isWaiting } from '@sluice/api';
 import { ConfigMap, type KubeClient, pause } from '@sluice/runtime';
 import { DeployError } from '../errors.ts';
 import { type ClientNames, heldDrains, lookUpClients } from '../inventory/drain-clients.ts';
@@ -41,6 +41,7 @@ export async function hasObservedConfig(
   client: KubeClient,
   { metadata: { namespace = '' }, spec, status }: AppDeployment,
 ): Promise<boolean> {
+  if (isWaiting({ spec, status })) return true;
   const checks = (spec.configMaps ?? []).map(async ({ name }) => {
     const live = await client.get(ConfigMap, { namespace, name }).catch(() => undefined);
     return (

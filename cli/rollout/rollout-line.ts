@@ -1,4 +1,4 @@
-import { type AppDeployment, releaseOf } from '@sluice/api';
+import { type AppDeployment, isWaiting, selectedVersionOf } from '@sluice/api';
 import { notDrainedText, severedCount, severedText } from '@sluice/drain';
 import { splitAtHeldDrain } from '../inventory/drain-clients.ts';
 
@@ -49,7 +49,10 @@ const DEADLINE_ADVICE =
 
 function completedState({ spec, status }: AppDeployment, before: Rollout): RolloutState {
   const rollout = status?.lastRollout;
-  const pods = `${status?.readyReplicas ?? 0} of ${spec.replicas} pods at ${releaseOf({ spec, status }).version}`;
+  const pods = `${status?.readyReplicas ?? 0} of ${spec.replicas} pods at ${selectedVersionOf({ spec, status })}`;
+  if (isWaiting({ spec, status })) {
+    return { kind: 'succeeded', line: `${pods}; version ${spec.version} is held (spec.upgrade: ${spec.upgrade})` };
+  }
   const isEarlier = before?.completionTime !== undefined && before.startTime === rollout?.startTime;
   if (rollout === undefined || isEarlier) return { kind: 'succeeded', line: `${pods}, unchanged` };
   const { drained, closedByApp, severedByDeadline, unknown, podsWithoutReport, notDrained } = rollout.connections;
@@ -77,7 +80,7 @@ function runningLine({ spec, status }: AppDeployment, nowMs: number): string {
     .flatMap((revision) => revision.draining ?? [])
     .filter((pod) => pod.deadlineTime !== undefined);
   const parts = [
-    `new ${current?.readyReplicas ?? 0}/${spec.replicas} at ${releaseOf({ spec, status }).version}`,
+    `new ${current?.readyReplicas ?? 0}/${spec.replicas} at ${selectedVersionOf({ spec, status })}`,
     `old ${old.reduce((sum, { replicas }) => sum + replicas, 0)}`,
   ];
   if (draining.length > 0) {

@@ -1,4 +1,4 @@
-import { type AppDeployment, type AppDeploymentStatus, type GateStatus, releaseOf } from '@sluice/api';
+import { type AppDeployment, type AppDeploymentStatus, type GateStatus, selectedVersionOf } from '@sluice/api';
 import {
   type ClientNames,
   clientsText,
@@ -18,7 +18,7 @@ export function rolloutTree({ metadata, spec, status }: AppDeployment, nowMs: nu
   const progress = splitAtHeldDrain(status).before || 'not yet reconciled by the operator';
   const revisions = status?.revisions ?? [];
   return [
-    `${metadata.name} ${releaseOf({ spec, status }).version} (${spec.strategy.type}): ${progress}`,
+    `${metadata.name} ${selectedVersionOf({ spec, status })} (${spec.strategy.type}): ${progress}`,
     ...(status?.lastRollout?.gates ?? []).flatMap(gateLines),
     ...revisions.flatMap((revision, index) => {
       const isLast = index === revisions.length - 1;

@@ -1,9 +1,8 @@
-import { type AppDeployment, type AppDeploymentSpec, releaseOf } from '@sluice/api';
+import { type AppDeployment, type AppDeploymentSpec, isWaiting } from '@sluice/api';
 import { DeployError } from '../errors.ts';
 import { imageTag } from '../inventory/image-tag.ts';
 import { UsageError } from '../plugin/errors.ts';
 import { type CommandPlan, rejectionMessage } from './command-plan.ts';
-import { overrideFleet } from './leave-fleet.ts';
 import { APP_CONTAINER, changedFields, conflictWarnings } from './revisions.ts';
 
 /** Images by container name. */
@@ -32,23 +31,22 @@ export function planSetImage(app: AppDeployment, images: Images, version: string
   const { name } = app.metadata;
   const image = images.get(APP_CONTAINER) ?? app.spec.image;
   const newVersion = version ?? (image === app.spec.image ? app.spec.version : versionIn(image));
-  const edited = { ...withSidecarImages(app.spec, images), image, version: newVersion ?? app.spec.version };
-  const { spec, warnings } = images.has(APP_CONTAINER)
-    ? overrideFleet(app, edited)
-    : { spec: edited, warnings: [] as string[] };
-  const isChanged = changedFields(app.spec, spec).length > 0 || spec !== edited;
+  const spec = { ...withSidecarImages(app.spec, images), image, version: newVersion ?? app.spec.version };
+  const isChanged = changedFields(app.spec, spec).length > 0;
   if (!isChanged && app.status?.lastRollout?.aborted !== undefined) {
     throw new DeployError(
       `the rollout of this image was aborted. To start it again, run "kubectl sluice rollout retry ${name}"`,
     );
   }
-  warnings.push(...conflictWarnings(app, spec, 'change'));
+  const warnings = conflictWarnings(app, spec, 'change');
+  if (isWaiting({ ...app, spec }))
+    warnings.push(`spec.upgrade holds version ${spec.version}. To roll it out now, run "kubectl sluice fleet release"`);
   if (newVersion === undefined)
     warnings.push(`${image} has no tag that can serve as a version. Pass --version to change spec.version`);
   if (spec.paused) warnings.push(`${name} is paused. The rollout starts after "kubectl sluice rollout resume ${name}"`);
   return {
     write: { replace: { ...app, spec } },
-    message: `image ${isChanged ? 'updated' : 'unchanged'}, version ${releaseOf({ spec, status: app.status }).version}`,
+    message: `image ${isChanged ? 'updated' : 'unchanged'}, version ${spec.version}`,
     warnings,
     failureIn: rejectionMessage,
   };

@@ -1,9 +1,8 @@
-import type { AppDeployment } from '@sluice/api';
+import { type AppDeployment, isWaiting } from '@sluice/api';
 import { ROLLOUT_ACTION_ANNOTATION, rolloutActions } from '@sluice/contract';
 import { canonicalJson, type ReplicaSet } from '@sluice/runtime';
 import { DeployError } from '../errors.ts';
 import { type CommandPlan, rejectionMessage, rejectionOf, requestText } from './command-plan.ts';
-import { overrideFleet } from './leave-fleet.ts';
 import { changedFields, conflictWarnings, hashOf, recordedSpec, snapshotsOf } from './revisions.ts';
 
 /**
@@ -30,7 +29,7 @@ export function planUndo(
   const configMaps = Object.keys(snapshots).map((name) => ({ name }));
   // The app is paused until its ConfigMaps are restored. Otherwise the operator could release a mixture of two revisions.
   const paused = configMaps.length > 0;
-  const { spec, warnings } = overrideFleet(app, {
+  const spec = {
     ...rest,
     version,
     image,
@@ -38,13 +37,16 @@ export function planUndo(
     ...(template !== undefined && { template }),
     ...(paused && { configMaps }),
     paused,
-  });
+  };
   const hasSteps = spec.strategy.type !== 'Rolling' || spec.gates?.some(({ before }) => before === 'Traffic') === true;
   const skipsSteps = hasSteps && completed.includes(hash);
   // Without a request, a target that has the code of an aborted rollout would stay aborted.
   const isRetry = lastRollout?.aborted !== undefined && lastRollout.to === version;
-  const action = skipsSteps ? rolloutActions.promoteAll : rolloutActions.retry;
-  const request = skipsSteps || isRetry ? requestText(action, nowMs, `revision=${hash}`) : undefined;
+  const isHeld = isWaiting({ ...app, spec });
+  const withoutSkip = isRetry ? rolloutActions.retry : rolloutActions.admit;
+  const action = skipsSteps ? rolloutActions.promoteAll : withoutSkip;
+  const words = `revision=${hash}${isHeld ? ` version=${version}` : ''}`;
+  const request = skipsSteps || isRetry || isHeld ? requestText(action, nowMs, words) : undefined;
   const requested = request === undefined ? {} : { [ROLLOUT_ACTION_ANNOTATION]: request };
   const annotations = { ...app.metadata.annotations, ...(!paused && requested) };
   const gated = `revision ${hash} has no completed rollout on record, so it passes through the rollout steps`;
@@ -53,7 +55,7 @@ export function planUndo(
     ...(paused && { restore: { snapshots, patch: { metadata: { annotations: requested }, spec: { paused: false } } } }),
     ...(request !== undefined && { request }),
     message: `${app.spec.paused ? 'resumed and ' : ''}rolling back to version ${version}${paused ? ` and its content of ConfigMap ${Object.keys(snapshots).join(', ')}` : ''}`,
-    warnings: [...warnings, ...(hasSteps && !skipsSteps ? [gated] : []), ...conflictWarnings(app, spec, 'rollback')],
+    warnings: [...(hasSteps && !skipsSteps ? [gated] : []), ...conflictWarnings(app, spec, 'rollback')],
     // The operator returns to a completed revision even if it rejects another part of the spec.
     failureIn: (after) => (after.status?.currentRevision === hash ? undefined : rejectionMessage(after)),
   };

@@ -1,5 +1,4 @@
 /** The facts that `status` shows below its findings. */
-import { releaseOf } from '@sluice/api';
 import type { Pod } from '@sluice/runtime';
 import { containersOf, isBackupChild, isServing } from '../inventory/pods.ts';
 import type { SluiceResource } from '../inventory/resources.ts';
@@ -26,7 +25,7 @@ export function versionOf(resource: SluiceResource): string {
 }
 
 function desiredVersion(resource: Exclude<SluiceResource, { kind: 'Backup' }>): string | undefined {
-  if (resource.kind === 'AppDeployment') return releaseOf(resource).version;
+  if (resource.kind === 'AppDeployment') return resource.spec.version;
   const { spec, status } = resource;
   return spec.channel === undefined ? spec.version : (status?.selectedVersion ?? status?.version);
 }
@@ -48,7 +47,7 @@ export function detailsOf(resource: SluiceResource): Details {
     case 'AppDeployment': {
       const { revisions = [], drainingPods, openConnections = 0 } = resource.status ?? {};
       return {
-        image: releaseOf(resource).image,
+        image: revisions[0]?.image ?? resource.spec.image,
         traffic: describeTraffic(revisions),
         draining: drainingPods ? `${drainingPods} pods with ${openConnections} open connections` : undefined,
       };

@@ -6,7 +6,7 @@ kind: FleetUpgrade
 metadata:
   name: production-to-1-1-0
 spec:
-  # Version to upgrade to. For order books and counters, the operator’s image catalog must list it for each kind in kinds.
+  # Version to upgrade to. An application must have it in its spec. For order books and counters, the operator’s image catalog must list it for each kind in kinds.
   version: "1.1.0"
   # Kinds of resources to upgrade. AppDeployment cannot be combined with the others.
   kinds:

@@ -1,7 +1,7 @@
-import { choice, object, optional, type Rule, type Static, text, textLike } from './schema.ts';
+import { choice, flag, foreign, object, optional, type Rule, stringMap, text, textLike } from './schema.ts';
 import { maintenance } from './upgrade-policy.ts';
 
-// The version and the image of an application, which come from its spec or from a FleetUpgrade.
+// The spec names the version of an application, and a FleetUpgrade decides when that version is rolled out.
 
 export function appVersion(description: string) {
   return textLike(description, {
@@ -22,7 +22,7 @@ export function appImage(description: string) {
 export const appUpgradeFields = {
   upgrade: optional(
     choice(
-      'Whether a FleetUpgrade may replace version and image. Fleet allows it. Never pins the application to the version that it has. If unset, version and image always apply.',
+      'When a change of version is rolled out, with the changes that accompany it: when a FleetUpgrade admits it (Fleet), or only by "kubectl sluice fleet release" (Never). If unset, immediately.',
       ['Fleet', 'Never'],
     ),
   ),
@@ -36,46 +36,50 @@ export const appUpgradeRule: Rule = {
   message: 'maintenance requires upgrade: a change to version is applied immediately',
 };
 
-const releaseFields = {
-  version: text('Application version.', { max: 63 }),
-  image: text('Container image.', { max: 512 }),
+export const appReleaseStatus = {
+  selectedVersion: optional(
+    text('Version that the application runs or rolls out. It differs from spec.version while that is held.', {
+      max: 63,
+    }),
+  ),
+  admission: optional(
+    object('The FleetUpgrade that admitted the latest change of version.', {
+      fleetUpgradeName: text('Name of the FleetUpgrade.', { max: 253 }),
+      fleetUpgradeUID: text('UID of the FleetUpgrade.', { max: 64 }),
+      previousRevision: optional(text('Hash of the revision to return to if the FleetUpgrade halts.', { max: 63 })),
+      undone: optional(flag('True if the FleetUpgrade halted, so that the application returns to previousRevision.')),
+    }),
+  ),
+  heldRevision: optional(
+    object('The revision that the application stays on while spec.version is held.', {
+      hash: text('Hash of the revision.', { max: 63 }),
+      annotations: stringMap(
+        'Annotations of its ReplicaSet, from which that is created again if it is deleted.',
+        8,
+        262_144,
+      ),
+    }),
+  ),
+  catchUp: optional(
+    flag('True if the application had no replicas while it waited, so that a completed FleetUpgrade still admits it.'),
+  ),
+  // CRDs are upgraded first. If they pruned this field, the operator that still runs would downgrade the applications.
+  fleetRelease: optional(foreign<object>('Written only by release 1.0.0 of the operator.')),
 };
 
-export const fleetRelease = object(
-  'The version and image that a FleetUpgrade selected. They replace those in the spec until spec.version or spec.image changes, or spec.upgrade is removed.',
-  {
-    ...releaseFields,
-    fleetUpgradeName: optional(text('Name of the FleetUpgrade. Unset after a rollback.', { max: 253 })),
-    replaces: object('The values in the spec that this release replaces.', releaseFields),
-    previous: optional(object('The release to return to if this one fails. Unset after a rollback.', releaseFields)),
-  },
-);
-
-export type FleetRelease = Static<typeof fleetRelease>;
-
-export interface AppRelease {
-  readonly version: string;
-  readonly image: string;
-}
-
 interface Releasable {
-  readonly spec: AppRelease & { readonly upgrade?: string };
-  readonly status?: { readonly fleetRelease?: FleetRelease } | undefined;
+  readonly spec: { readonly version: string };
+  readonly status?: { readonly selectedVersion?: string; readonly lastRollout?: { readonly to: string } } | undefined;
 }
 
-export function isSameRelease(a: AppRelease, b: AppRelease | undefined): boolean {
-  return a.version === b?.version && a.image === b.image;
+/** Returns the version that an AppDeployment runs, or is rolling out. */
+export function selectedVersionOf({ spec, status }: Releasable): string {
+  return status?.selectedVersion ?? status?.lastRollout?.to ?? spec.version;
 }
 
-/** Returns `recorded` unless the owner has overridden it in the spec since. */
-export function releaseInForce(spec: Releasable['spec'], recorded: FleetRelease | undefined): FleetRelease | undefined {
-  return spec.upgrade !== undefined && isSameRelease(spec, recorded?.replaces) ? recorded : undefined;
-}
-
-/** Returns the version and the image that an AppDeployment runs, or is rolling out. */
-export function releaseOf({ spec, status }: Releasable): AppRelease {
-  const { version, image } = releaseInForce(spec, status?.fleetRelease) ?? spec;
-  return { version, image };
+/** Whether an AppDeployment holds the version in its spec until that is admitted. */
+export function isWaiting(app: Releasable & { readonly spec: { readonly upgrade?: string } }): boolean {
+  return app.spec.upgrade !== undefined && selectedVersionOf(app) !== app.spec.version;
 }
 
 /** Removes the tag and the digest from an image reference. */

@@ -1,7 +1,7 @@
 import type { KubeObject, Pod, Resource } from '@sluice/runtime';
 import { activityQuery, activityStatus, idleCondition } from './activity.ts';
 import { gateStatuses, gates, stepGates } from './app-deployment-gates.ts';
-import { appImage, appUpgradeFields, appUpgradeRule, appVersion, fleetRelease } from './app-deployment-release.ts';
+import { appImage, appReleaseStatus, appUpgradeFields, appUpgradeRule, appVersion } from './app-deployment-release.ts';
 import {
   ageColumn,
   commonConditions,
@@ -591,7 +591,7 @@ const status = object('Most recently observed state of the AppDeployment.', {
       { max: 63 },
     ),
   ),
-  fleetRelease: optional(fleetRelease),
+  ...appReleaseStatus,
   servingReplicas: optional(
     integer(
       'Number of pods that receive traffic when they are ready, which excludes previews and the idle side of a blue-green rollout. The scale subresource reports it.',
@@ -813,11 +813,17 @@ export const appDeploymentKind: KindDefinition<AppDeployment> = {
       'The rollout is making progress or is complete. False when it has stalled or was aborted, when its pods are rejected, or when the spec is not accepted. Unknown while it is paused.',
     Reconciling: 'The rollout has not finished, or pods are missing. Present only while True, as kstatus expects.',
     Stalled: 'The rollout has failed and needs user action. Present only while True, as kstatus expects.',
+    UpToDate: 'The version in the spec is in effect. Present only when spec.upgrade is set.',
     DrainLimited: 'A service mesh proxy in the pods exits before the drain deadline. Present only while True.',
     ...exposedCondition,
   },
   columns: [
-    { name: 'Version', type: 'string', jsonPath: '.spec.version', description: 'Desired application version.' },
+    {
+      name: 'Version',
+      type: 'string',
+      jsonPath: '.status.revisions[?(@.readyReplicas>0)].version',
+      description: 'Version that has ready pods. During a rollout, the new one as soon as it has any.',
+    },
     conditionColumn('Ready', 'Ready', 'status'),
     {
       name: 'Updated',
@@ -848,10 +854,10 @@ export const appDeploymentKind: KindDefinition<AppDeployment> = {
     { name: 'Image', type: 'string', jsonPath: '.spec.image', description: 'Desired container image.', wide: true },
     conditionColumn('Reason', 'Ready', 'reason', true),
     {
-      name: 'Fleet-Version',
+      name: 'Desired',
       type: 'string',
-      jsonPath: '.status.fleetRelease.version',
-      description: 'Version that a FleetUpgrade selected, which replaces the desired one.',
+      jsonPath: '.spec.version',
+      description: 'Desired application version.',
       wide: true,
     },
   ],

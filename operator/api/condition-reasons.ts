@@ -519,6 +519,17 @@ export const conditionReasons: readonly ConditionReasons[] = [
   },
   {
     type: 'UpToDate',
+    kinds: [APP],
+    reasons: [
+      ['Admitted', 'True', 'The application runs or rolls out the version in its spec.', 'ok'],
+      ['WaitsForFleetUpgrade', 'False', 'The spec has another version, and `spec.upgrade` is `Fleet`.', 'info'],
+      ['Behind', 'False', 'The latest FleetUpgrade has completed without the application.', 'info'],
+      ['ReleaseUndone', 'False', 'A FleetUpgrade halted, and the application left its version again.', 'info'],
+      ['HeldBack', 'False', 'The spec has another version, but `spec.upgrade` is `Never`.', 'info'],
+    ],
+  },
+  {
+    type: 'UpToDate',
     kinds: [COUNTER, BOOK],
     reasons: [
       ['Newest', 'True', 'The resource runs the newest version of its channel.', 'ok'],
@@ -617,7 +628,7 @@ export const conditionReasons: readonly ConditionReasons[] = [
   {
     type: 'Accepted',
     kinds: [FLEET],
-    note: 'The [reasons for skipping a resource](../operations/fleet-upgrades.md#skipped-resources) are `Excluded`, `Pinned`, `AutomaticUpgrades`, `Hibernated`, `ScaledToZero`, `NewerVersion`, `OtherChannel`, `WindowNeverOpens`, `NotReady`, `Paused` and `StandbyBehind`.',
+    note: 'The [reasons for skipping a resource](../operations/fleet-upgrades.md#skipped-resources) are `Excluded`, `Pinned`, `AutomaticUpgrades`, `Hibernated`, `ScaledToZero`, `OtherVersion`, `NewerVersion`, `OtherChannel`, `WindowNeverOpens`, `NotReady`, `Paused` and `StandbyBehind`.',
     reasons: [
       ['Valid', 'True', 'The upgrade can be carried out.', 'ok'],
       ['UnknownVersion', 'False', 'The image catalog lacks the version for one of the kinds.', 'warning'],

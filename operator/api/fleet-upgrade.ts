@@ -1,5 +1,5 @@
 import type { KubeObject, Resource } from '@sluice/runtime';
-import { appImage } from './app-deployment-release.ts';
+import { appImage, appVersion } from './app-deployment-release.ts';
 import { ageColumn, conditionColumn, GROUP, type KindDefinition, kstatusConditions, VERSION } from './kind.ts';
 import {
   choice,
@@ -23,8 +23,7 @@ import { catalogKindNames } from './workload-kinds.ts';
 export const RESUME_ANNOTATION = 'sluice.dev/resume';
 /** The number of skipped resources that the status names for each reason. */
 export const MAX_SKIPPED_NAMES = 20;
-
-const MAX_CONCURRENT = 100;
+export const MAX_CONCURRENT = 100;
 const MAX_WAVES = 10;
 const upgradableKinds = [...catalogKindNames, 'AppDeployment'] as const;
 const skipReasons = [
@@ -33,6 +32,7 @@ const skipReasons = [
   'AutomaticUpgrades',
   'Hibernated',
   'ScaledToZero',
+  'OtherVersion',
   'NewerVersion',
   'OtherChannel',
   'WindowNeverOpens',
@@ -48,7 +48,7 @@ const spec = object(
   'The version to roll out, the resources to upgrade, and the pace.',
   {
     version: textLike(
-      'Version to upgrade to. For order books and counters, the operator’s image catalog must list it for each kind in kinds.',
+      'Version to upgrade to. An application must have it in its spec. For order books and counters, the operator’s image catalog must list it for each kind in kinds.',
       {
         max: 63,
         expression: '^[A-Za-z0-9][A-Za-z0-9._-]*$',
@@ -56,13 +56,29 @@ const spec = object(
         rules: [{ rule: 'self == oldSelf', message: 'may not change: create another FleetUpgrade' }],
       },
     ),
+    applications: optional(
+      listOf(
+        object('An application that each namespace may have.', {
+          name: label('Name of the AppDeployment.'),
+          version: optional(appVersion('Version of this application. If unset, spec.version.')),
+        }),
+        'The applications to release, in the order in which each namespace gets them. Requires kinds [AppDeployment].',
+        {
+          min: 1,
+          max: 20,
+          rules: [
+            { rule: 'self.all(a, self.exists_one(b, a.name == b.name))', message: 'must name each application once' },
+          ],
+        },
+      ),
+    ),
     image: optional(
       appImage(
-        'Container image of the version. Required with kinds [AppDeployment]. Only applications whose spec.image is in the same repository are selected.',
+        'Selects the applications whose spec.image is in the repository of this image, and admits those that specify this image. Requires kinds [AppDeployment].',
       ),
     ),
     allowDowngrade: optional(
-      flag('Whether applications that run a later semantic version are moved to this one. Requires image.'),
+      flag('Whether applications that run a later semantic version are moved to this one, as after a revert in Git.'),
     ),
     kinds: listOf(
       choice('A kind of resource.', upgradableKinds),
@@ -88,10 +104,13 @@ const spec = object(
       ),
     ),
     waves: listOf(
-      integer('Percentage of the eligible resources of each kind, 1 to 100. It is rounded up to whole resources.', {
-        min: 1,
-        max: 100,
-      }),
+      integer(
+        'Percentage of the eligible resources of each kind, 1 to 100. It is rounded up to whole resources. The applications of one namespace count as one resource, here and in the status.',
+        {
+          min: 1,
+          max: 100,
+        },
+      ),
       'Cumulative share of the resources that is upgraded at the end of each wave.',
       {
         min: 1,
@@ -126,21 +145,25 @@ const spec = object(
   {
     rules: [
       {
-        rule: "has(self.image) ? self.kinds == ['AppDeployment'] : !('AppDeployment' in self.kinds)",
+        rule: "has(self.applications) || has(self.image) ? self.kinds == ['AppDeployment'] : !('AppDeployment' in self.kinds)",
         message:
-          'image and kinds: [AppDeployment] require each other: upgrade the other kinds with another FleetUpgrade',
+          'kinds: [AppDeployment] and either applications or image require each other: upgrade the other kinds with another FleetUpgrade',
+      },
+      {
+        rule: 'has(self.applications) ? has(oldSelf.applications) && self.applications == oldSelf.applications : !has(oldSelf.applications)',
+        message: 'applications may not change: create another FleetUpgrade',
       },
       {
         rule: 'has(self.image) ? has(oldSelf.image) && self.image == oldSelf.image : !has(oldSelf.image)',
         message: 'image may not change: create another FleetUpgrade',
       },
       {
-        rule: "!has(self.image) || self.version.matches('[A-Za-z0-9]$')",
+        rule: "!('AppDeployment' in self.kinds) || self.version.matches('[A-Za-z0-9]$')",
         message: 'the version of an application must end with a letter or digit',
       },
       {
-        rule: '!has(self.allowDowngrade) || has(self.image)',
-        message: 'allowDowngrade requires image: order books and counters are never downgraded',
+        rule: "!has(self.allowDowngrade) || 'AppDeployment' in self.kinds",
+        message: 'allowDowngrade requires kinds: [AppDeployment]: order books and counters are never downgraded',
       },
     ],
   },
@@ -203,7 +226,7 @@ const status = object('Most recently observed progress of the FleetUpgrade.', {
     time('Earliest expected completion. Unset until one resource has been upgraded, and while paused or halted.'),
   ),
   completionTime: optional(
-    time('Time at which the upgrade completed. A completed FleetUpgrade has no further effect.'),
+    time('Time at which the upgrade completed. From then on, it admits only applications that had no replicas.'),
   ),
 });
 
@@ -224,7 +247,7 @@ export const fleetUpgradeKind: KindDefinition<FleetUpgrade> = {
   singular: 'fleetupgrade',
   shortName: 'fup',
   description:
-    'FleetUpgrade upgrades the AppDeployments, or the OrderBooks and SequenceCounters, that have spec.upgrade: Fleet to one version, in waves with a health gate. It is cluster-scoped, and never changes their spec.',
+    'FleetUpgrade upgrades the AppDeployments, or the OrderBooks and SequenceCounters, that have spec.upgrade: Fleet in waves with a health gate. An application gets the version in its own spec. A FleetUpgrade is cluster-scoped, and changes no spec.',
   spec: schemaNode(spec),
   status: schemaNode(status),
   rules: [],

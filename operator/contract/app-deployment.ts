@@ -1,7 +1,8 @@
 /**
  * AppDeployment annotation that requests an action on the current rollout. Its first word is one of `rolloutActions`. Each
  * value is handled once, so any further text distinguishes repeated requests: `promote 14:05`. The words
- * `revision=<hash>` and `step=<number>` restrict the action to that revision and step, counted from 1.
+ * `revision=<hash>` and `step=<number>` restrict the action to that revision and step, counted from 1. The word
+ * `version=<version>` also admits that version if `spec.upgrade` holds it.
  */
 export const ROLLOUT_ACTION_ANNOTATION = 'sluice.dev/rollout';
 
@@ -14,6 +15,8 @@ export const rolloutActions = {
   abort: 'abort',
   /** Restarts an aborted rollout. */
   retry: 'retry',
+  /** Only admits the version that the request names. */
+  admit: 'admit',
 } as const;
 
 /** Label on the pods of an AppDeployment. Its value is the AppDeployment's name. */

@@ -16,6 +16,14 @@ const declared: Readonly<Record<string, string>> = {
   'SequenceCounter.spec: new rule': 'The consent to anonymous exposure exempts a stored resource that lacks it.',
   'OrderBook.spec.backup: new rule':
     'They apply to the new field initialVolumeSize, and to values of fenceTimeoutSeconds below its former minimum.',
+  'FleetUpgrade.spec: new rule': 'They accept all that the earlier rules did, and the new field applications.',
+  'AppDeployment.status.fleetRelease: x-kubernetes-preserve-unknown-fields': 'It accepts more.',
+  ...Object.fromEntries(
+    ['version', 'image', 'fleetUpgradeName', 'replaces', 'previous'].map((field) => [
+      `AppDeployment.status.fleetRelease.${field}: removed`,
+      'The object keeps unknown fields.',
+    ]),
+  ),
   'OrderBook.spec.version: default': 'Stored resources have the default of the release that created them.',
   'SequenceCounter.spec.version: default': 'Stored resources have the default of the release that created them.',
 };

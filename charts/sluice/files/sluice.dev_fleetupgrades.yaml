@@ -21,7 +21,8 @@ spec:
         openAPIV3Schema:
           type: object
           description: "FleetUpgrade upgrades the AppDeployments, or the OrderBooks and SequenceCounters, that have spec.upgrade:
-            Fleet to one version, in waves with a health gate. It is cluster-scoped, and never changes their spec."
+            Fleet in waves with a health gate. An application gets the version in its own spec. A FleetUpgrade is
+            cluster-scoped, and changes no spec."
           required:
             - spec
           properties:
@@ -41,8 +42,8 @@ spec:
               properties:
                 version:
                   type: string
-                  description: Version to upgrade to. For order books and counters, the operator’s image catalog must list it for each
-                    kind in kinds.
+                  description: Version to upgrade to. An application must have it in its spec. For order books and counters, the
+                    operator’s image catalog must list it for each kind in kinds.
                   minLength: 1
                   maxLength: 63
                   x-kubernetes-validations:
@@ -51,10 +52,42 @@ spec:
                     - rule: self == oldSelf
                       message: "may not change: create another FleetUpgrade"
                       reason: FieldValueForbidden
+                applications:
+                  type: array
+                  description: The applications to release, in the order in which each namespace gets them. Requires kinds
+                    [AppDeployment].
+                  minItems: 1
+                  maxItems: 20
+                  x-kubernetes-list-type: atomic
+                  items:
+                    type: object
+                    description: An application that each namespace may have.
+                    required:
+                      - name
+                    properties:
+                      name:
+                        type: string
+                        description: Name of the AppDeployment.
+                        minLength: 1
+                        maxLength: 63
+                        x-kubernetes-validations:
+                          - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
+                            message: must be lower-case letters, digits and "-", starting and ending with a letter or digit
+                      version:
+                        type: string
+                        description: Version of this application. If unset, spec.version.
+                        minLength: 1
+                        maxLength: 63
+                        x-kubernetes-validations:
+                          - rule: self.matches('^[A-Za-z0-9]([A-Za-z0-9._-]*[A-Za-z0-9])?$')
+                            message: must be letters, digits, ".", "_" and "-", starting and ending with a letter or digit, such as "1.4.2"
+                  x-kubernetes-validations:
+                    - rule: self.all(a, self.exists_one(b, a.name == b.name))
+                      message: must name each application once
                 image:
                   type: string
-                  description: Container image of the version. Required with kinds [AppDeployment]. Only applications whose spec.image is
-                    in the same repository are selected.
+                  description: Selects the applications whose spec.image is in the repository of this image, and admits those that specify
+                    this image. Requires kinds [AppDeployment].
                   minLength: 1
                   maxLength: 512
                   x-kubernetes-validations:
@@ -62,7 +95,7 @@ spec:
                       message: must be an image reference without spaces, such as "registry.example/app:1.4.2"
                 allowDowngrade:
                   type: boolean
-                  description: Whether applications that run a later semantic version are moved to this one. Requires image.
+                  description: Whether applications that run a later semantic version are moved to this one, as after a revert in Git.
                 kinds:
                   type: array
                   description: Kinds of resources to upgrade. AppDeployment cannot be combined with the others.
@@ -182,7 +215,8 @@ spec:
                     - 100
                   items:
                     type: integer
-                    description: Percentage of the eligible resources of each kind, 1 to 100. It is rounded up to whole resources.
+                    description: Percentage of the eligible resources of each kind, 1 to 100. It is rounded up to whole resources. The
+                      applications of one namespace count as one resource, here and in the status.
                     minimum: 1
                     maximum: 100
                     format: int32
@@ -278,15 +312,20 @@ spec:
                   description: "Stops starting upgrades. Upgrades in progress continue. Default: false."
                   default: false
               x-kubernetes-validations:
-                - rule: "has(self.image) ? self.kinds == ['AppDeployment'] : !('AppDeployment' in self.kinds)"
-                  message: "image and kinds: [AppDeployment] require each other: upgrade the other kinds with another FleetUpgrade"
+                - rule: "has(self.applications) || has(self.image) ? self.kinds == ['AppDeployment'] : !('AppDeployment' in self.kinds)"
+                  message: "kinds: [AppDeployment] and either applications or image require each other: upgrade the other kinds with
+                    another FleetUpgrade"
+                - rule: "has(self.applications) ? has(oldSelf.applications) && self.applications == oldSelf.applications :
+                    !has(oldSelf.applications)"
+                  message: "applications may not change: create another FleetUpgrade"
+                  reason: FieldValueForbidden
                 - rule: "has(self.image) ? has(oldSelf.image) && self.image == oldSelf.image : !has(oldSelf.image)"
                   message: "image may not change: create another FleetUpgrade"
                   reason: FieldValueForbidden
-                - rule: "!has(self.image) || self.version.matches('[A-Za-z0-9]$')"
+                - rule: "!('AppDeployment' in self.kinds) || self.version.matches('[A-Za-z0-9]$')"
                   message: the version of an application must end with a letter or digit
-                - rule: "!has(self.allowDowngrade) || has(self.image)"
-                  message: "allowDowngrade requires image: order books and counters are never downgraded"
+                - rule: "!has(self.allowDowngrade) || 'AppDeployment' in self.kinds"
+                  message: "allowDowngrade requires kinds: [AppDeployment]: order books and counters are never downgraded"
             status:
               type: object
               description: Most recently observed progress of the FleetUpgrade.
@@ -378,7 +417,7 @@ spec:
                   type: array
                   description: The skipped resources, grouped by reason.
                   minItems: 0
-                  maxItems: 11
+                  maxItems: 12
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - reason
@@ -399,6 +438,7 @@ spec:
                           - AutomaticUpgrades
                           - Hibernated
                           - ScaledToZero
+                          - OtherVersion
                           - NewerVersion
                           - OtherChannel
                           - WindowNeverOpens
@@ -525,7 +565,7 @@ spec:
                   format: date-time
                 completionTime:
                   type: string
-                  description: Time at which the upgrade completed. A completed FleetUpgrade has no further effect.
+                  description: Time at which the upgrade completed. From then on, it admits only applications that had no replicas.
                   format: date-time
               default:
                 observedGeneration: 0

@@ -35,6 +35,7 @@ import type { ReleasePort } from './drain/released-ports.ts';
 import type { ShortenDrains } from './drain/shortened-drains.ts';
 import type { ProlongDrains } from './drain/stand-ins.ts';
 import { createAppFleet } from './fleet/observe-fleet.ts';
+import { withReleaseStatus } from './fleet/release-status.ts';
 import { appOfPod, POD_FINALIZER, SERVING_CONDITION } from './names.ts';
 import { cachedPods, listRevisions, type Observed, observe } from './observe.ts';
 import { activityObserver } from './observe-activity.ts';
@@ -98,7 +99,7 @@ export function appDeploymentController({
         activityResult: await observeActivity(app, ctx.nowMs),
       };
     },
-    plan,
+    plan: (observed, nowMs, rejection) => withReleaseStatus(plan(observed, nowMs, rejection), observed, nowMs),
     perform: (ctx, app, effect) => {
       if (effect.kind === 'ShortenDrains') return shortenDrains(effect);
       if (effect.kind === 'ProlongDrains') return prolongDrains(effect);

@@ -18,8 +18,6 @@ export const MIGRATED_ANNOTATION = 'sluice.dev/migrated-code';
 export const TAKEOVER_ANNOTATION = 'sluice.dev/takeover';
 /** Annotation of the ReplicaSet of an aborted revision. It outlasts the status of that rollout. */
 export const ABORTED_ANNOTATION = 'sluice.dev/aborted';
-/** Annotation of a ReplicaSet whose release a FleetUpgrade selected: `status.fleetRelease.replaces` as JSON. */
-export const FLEET_RELEASE_ANNOTATION = 'sluice.dev/replaces-release';
 /** Pod finalizer that keeps a terminated pod until the connections in its drain report have been counted. */
 export const POD_FINALIZER = 'sluice.dev/drain-report';
 /** Readiness gate for pods that must start without traffic. The operator sets the condition when they may serve. */

@@ -1,4 +1,4 @@
-import type { AppDeployment, FleetRelease } from '@sluice/api';
+import type { AppDeployment } from '@sluice/api';
 import { REVISION_LABEL } from '@sluice/contract';
 import type { DrainReport, PollDrain } from '@sluice/drain';
 import {
@@ -20,10 +20,10 @@ import {
 import { type ObservedRoutes, observeRoutes } from '../children/routes.ts';
 import { planSettings } from '../framework/failure-reporting.ts';
 import { listLive } from '../framework/live-list.ts';
-import { type PinnedConfig, pinConfig, readConfigMaps } from './config/pin-config.ts';
+import { type PinnedConfig, pinConfig } from './config/pin-config.ts';
 import type { Proxies } from './drain/proxies.ts';
-import { specWithRelease } from './fleet/release-spec.ts';
-import { type AppFleetView, selectRelease } from './fleet/select-release.ts';
+import { observeRelease } from './fleet/observe-fleet.ts';
+import type { AppFleetView, Release } from './fleet/select-release.ts';
 import type { ObservedGates } from './gates/gate-pods.ts';
 import { observeGates } from './gates/observe-gates.ts';
 import { appLabels, appOfPod, podSelector } from './names.ts';
@@ -35,9 +35,9 @@ import type { PlatformSettings } from './template/pod-template.ts';
 
 /** The observed state that a plan is computed from. */
 export interface Observed extends ObservedRoutes, ObservedGates {
-  /** The AppDeployment, with `fleetRelease` applied to its spec. */
+  /** The AppDeployment, with the spec that is in effect. It is an earlier one while `release` holds a version. */
   readonly app: AppDeployment;
-  readonly fleetRelease?: FleetRelease | undefined;
+  readonly release?: Release;
   readonly config: PinnedConfig;
   /** The existing snapshots of ConfigMaps. */
   readonly snapshots: readonly ConfigMap[];
@@ -89,10 +89,10 @@ export async function observe(
       ...labelled.filter((replicaSet) => controllerOf(replicaSet)?.uid !== uid),
     ],
   });
-  const fleetRelease = selectRelease(written, cached.replicaSets, fleet, ctx.nowMs);
-  const app = fleetRelease === undefined ? written : { ...written, spec: specWithRelease(written.spec, fleetRelease) };
+  const { release, spec, configMaps } = await observeRelease(ctx, written, cached.replicaSets, fleet);
+  const app = { ...written, spec };
   const services = ctx.cache.ownedBy(Service, uid);
-  const config = pinConfig(app, await readConfigMaps(ctx, app));
+  const config = pinConfig(app, configMaps);
   const digests = digestsOf(config.spec);
   // The cache may be stale, so read from the API server before finalizing the app or creating or deleting a Service.
   const mayBeStale = needsLiveRead(app, digests, cached, services);
@@ -104,7 +104,7 @@ export async function observe(
   const revision = revisionFor(digests, replicaSets);
   return {
     app,
-    fleetRelease,
+    release,
     config,
     snapshots: ctx.cache.ownedBy(ConfigMap, uid),
     reloadTarget: ctx.cache.ownedBy(Deployment, uid)[0],

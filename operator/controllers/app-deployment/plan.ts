@@ -90,7 +90,6 @@ export function plan(given: Observed, nowMs: number, rejection?: Rejection): App
   const status = statusOf({
     ...model,
     app,
-    fleetRelease: observed.fleetRelease,
     nowMs,
     rollout,
     currentRevision: currentRevisionOf(observed, model),
@@ -204,7 +203,6 @@ function finalize(observed: Observed, model: Model, allocation: Allocation, nowM
   const status = statusOf({
     ...model,
     app,
-    fleetRelease: observed.fleetRelease,
     nowMs,
     rollout,
     currentRevision,

@@ -1,4 +1,4 @@
-import type { AppDeployment, AppDeploymentStatus, FleetRelease } from '@sluice/api';
+import type { AppDeployment, AppDeploymentStatus } from '@sluice/api';
 import { GATE_OF_LABEL } from '@sluice/contract';
 import { addCounts, addOutcomes, analyzeApp, noConnections } from '@sluice/drain';
 import { type ConditionInput, setConditions } from '@sluice/runtime';
@@ -21,7 +21,6 @@ type RevisionStatus = NonNullable<AppDeploymentStatus['revisions']>[number];
 
 export interface StatusInput extends Model {
   readonly app: AppDeployment;
-  readonly fleetRelease?: FleetRelease | undefined;
   readonly nowMs: number;
   /**
    * The value of `status.currentRevision`. It differs from the revision that the spec describes while the rollout to
@@ -67,7 +66,6 @@ export function statusOf(input: StatusInput): AppDeploymentStatus {
     availableReplicas: sum(all, ({ available }) => available),
     selector: scaleSelector(input),
     ...(version === undefined ? {} : { version }),
-    ...(input.fleetRelease === undefined ? {} : { fleetRelease: input.fleetRelease }),
     ...(currentRevision === undefined ? {} : { currentRevision }),
     ...(stable === undefined ? {} : { stableRevision: stable }),
     ...(completed.length === 0 ? {} : { completedRevisions: completed }),

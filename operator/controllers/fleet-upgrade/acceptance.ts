@@ -1,8 +1,8 @@
-import { catalogKeyOf, type FleetUpgrade, repositoryOf } from '@sluice/api';
+import { catalogKeyOf, type FleetUpgrade } from '@sluice/api';
 import type { Rejection } from '../framework/acceptance.ts';
+import { describe, isApp, releasesApps, selectionOf, specifiesRelease } from '../framework/fleet-selection.ts';
 import { timeZoneRejection } from '../framework/maintenance-windows.ts';
 import type { Catalog, Observed } from './observe.ts';
-import { describe, selectionOf } from './selection.ts';
 import type { Targets } from './targets.ts';
 
 /** Returns why the FleetUpgrade must not start any upgrade. Every cause is checked again at the next reconcile. */
@@ -34,9 +34,13 @@ function conflict({ upgrade, others, resources }: Observed): Rejection | undefin
     `${status?.startTime ?? 'unstarted'} ${metadata.creationTimestamp} ${metadata.name}`;
   for (const other of others.filter((one) => rank(one) < rank(upgrade))) {
     const both = [selectionOf(upgrade.spec), selectionOf(other.spec)];
-    const shared = resources.find(
-      (one) => one.spec.upgrade === 'Fleet' && both.every(({ selects, excludes }) => selects(one) && !excludes(one)),
-    );
+    const hasStarted = other.status?.startTime !== undefined;
+    const shared = resources.find((one) => {
+      // A FleetUpgrade that still waits for its version to be merged must not block the release that was merged.
+      const isManaged =
+        one.spec.upgrade === 'Fleet' && (hasStarted || !isApp(one) || specifiesRelease(other.spec, one));
+      return isManaged && both.every(({ selects, excludes }) => selects(one) && !excludes(one));
+    });
     if (shared === undefined) continue;
     const { name } = other.metadata;
     return {
@@ -47,7 +51,8 @@ function conflict({ upgrade, others, resources }: Observed): Rejection | undefin
   return undefined;
 }
 
-function nothingToUpgrade({ spec, status }: FleetUpgrade, targets: Targets): Rejection | undefined {
+function nothingToUpgrade(upgrade: FleetUpgrade, targets: Targets): Rejection | undefined {
+  const { status } = upgrade;
   const { skipped, pending, upgrading, upgraded } = targets;
   const hasProgressed = status?.startTime !== undefined && upgraded.length > 0;
   if (pending.length + upgrading.length > 0 || hasProgressed) return undefined;
@@ -58,12 +63,15 @@ function nothingToUpgrade({ spec, status }: FleetUpgrade, targets: Targets): Rej
       message: `No maintenance window of ${describe(closed.resource)} is valid and overlaps with spec.maintenance of this FleetUpgrade. Change the windows of either.`,
     };
   }
-  if (upgraded.length > 0) return undefined;
-  const ofImage = spec.image === undefined ? '' : ` and has an image of ${repositoryOf(spec.image)}`;
-  const optIn = spec.image === undefined ? 'spec.channel and spec.upgrade: Fleet' : 'spec.upgrade: Fleet';
+  const awaitsMerge = skipped.some(({ reason }) => reason === 'OtherVersion');
+  if (upgraded.length > 0 && !awaitsMerge) return undefined;
+  const ofApps = releasesApps(upgrade) ? ', and spec.applications or spec.image' : '';
+  const optIn = releasesApps(upgrade)
+    ? 'spec.upgrade: Fleet, and the version of the release in its own spec. An earlier version needs spec.allowDowngrade'
+    : 'spec.channel and spec.upgrade: Fleet';
   const message =
     skipped.length === 0
-      ? `No resource matches spec.kinds, spec.namespaces and spec.selector${ofImage}.`
+      ? `No resource matches spec.kinds, spec.namespaces and spec.selector${ofApps}.`
       : `All ${skipped.length} selected resources are skipped; see status.skippedByReason. A resource must have ${optIn}.`;
   return { reason: 'NothingToUpgrade', message };
 }

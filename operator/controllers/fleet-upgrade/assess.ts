@@ -1,4 +1,10 @@
-import { type FleetUpgrade, type FleetUpgradeStatus, RESUME_ANNOTATION, type UpgradableKind } from '@sluice/api';
+import {
+  type FleetUpgrade,
+  type FleetUpgradeStatus,
+  MAX_CONCURRENT,
+  RESUME_ANNOTATION,
+  type UpgradableKind,
+} from '@sluice/api';
 import { rfc3339 } from '@sluice/runtime';
 import type { Rejection } from '../framework/acceptance.ts';
 import type { FleetMember } from '../framework/fleet-permit.ts';
@@ -34,11 +40,10 @@ export interface Model {
  */
 export function assess(observed: Observed, nowMs: number, earlierRejection?: Rejection): Model {
   const { upgrade } = observed;
-  const { metadata, spec, status } = upgrade;
+  const { spec, status } = upgrade;
   const targets = targetsOf(upgrade, observed.resources, nowMs);
   const rejection = earlierRejection ?? rejectionOf(observed, targets);
-  const annotation = metadata.annotations?.[RESUME_ANNOTATION];
-  const resume = annotation === undefined ? status?.observedResume : truncateMessage(annotation);
+  const resume = resumeOf(upgrade);
   const standing = resume === status?.observedResume ? status?.failure : undefined;
   const failure = standing ?? (rejection === undefined ? findFailure(upgrade, targets, nowMs) : undefined);
   const unhealthy = targets.upgraded.find(({ health }) => health.problem !== undefined);
@@ -46,11 +51,21 @@ export function assess(observed: Observed, nowMs: number, earlierRejection?: Rej
   const isGateOpen = isRunning && unhealthy === undefined;
   const position = positionOf(upgrade, targets, isGateOpen, nowMs);
   const starting = isGateOpen && position.step === 'Upgrade' ? nextResources(spec, targets, position.wave, nowMs) : [];
+  const continuing = targets.upgrading.filter(({ isNext }) => isGateOpen && isNext).map(({ resource }) => resource);
   const active = [
     ...targets.upgrading.flatMap(({ entry }) => entry ?? []),
-    ...starting.map((one) => ({ ...referenceTo(one), uid: one.metadata.uid ?? '', startTime: rfc3339(nowMs) })),
-  ];
+    ...[...continuing, ...starting].map((one) => ({
+      ...referenceTo(one),
+      uid: one.metadata.uid ?? '',
+      startTime: rfc3339(nowMs),
+    })),
+  ].slice(0, MAX_CONCURRENT);
   return { targets, rejection, failure, resume, unhealthy, isRunning, position, active };
+}
+
+export function resumeOf({ metadata, status }: FleetUpgrade): string | undefined {
+  const annotation = metadata.annotations?.[RESUME_ANNOTATION];
+  return annotation === undefined ? status?.observedResume : truncateMessage(annotation);
 }
 
 /** Finds a resource whose rollout has failed, or that has been unhealthy on the new version for the whole progress deadline. */

@@ -87,11 +87,15 @@ test('a new counter avoids the version of a FleetUpgrade that halted and was del
     .toMatchObject({ selectedVersion: '1.0.0', haltedVersions: [{ version: '1.1.0' }] });
 });
 
-test('the image of a FleetUpgrade may not change', async () => {
+test('the image and the applications of a FleetUpgrade may not change', async () => {
   const spec = { ...pace, kinds: ['AppDeployment'], version: 'latest', image: 'shop:2' };
   const upgrade = await create(FleetUpgrade, `${namespace}-image`, spec);
   await expect(client.mergePatch(FleetUpgrade, upgrade, { spec: { image: 'shop:3' } })).rejects.toThrow(
     'image may not change',
+  );
+  const applications = [{ name: 'api' }];
+  await expect(client.mergePatch(FleetUpgrade, upgrade, { spec: { applications } })).rejects.toThrow(
+    'applications may not change',
   );
 });
 
@@ -102,11 +106,13 @@ test.for<[object, string]>([
   [{ waves: [0, 100] }, 'greater than or equal to 1'],
   [{ namespaces: [] }, 'at least 1 items'],
   [{ kinds: ['Backup'] }, 'supported values: "OrderBook", "SequenceCounter", "AppDeployment"'],
-  [{ kinds: ['AppDeployment'] }, 'image and kinds: [AppDeployment] require each other'],
-  [{ image: 'shop:2' }, 'image and kinds: [AppDeployment] require each other'],
-  [{ kinds: ['AppDeployment', 'OrderBook'], image: 'shop:2' }, 'image and kinds: [AppDeployment] require each other'],
+  [{ kinds: ['AppDeployment'] }, 'and either applications or image require each other'],
+  [{ image: 'shop:2' }, 'and either applications or image require each other'],
+  [{ kinds: ['AppDeployment', 'OrderBook'], image: 'shop:2' }, 'and either applications or image require each other'],
   [{ kinds: ['AppDeployment'], image: 'shop:2', version: '2.' }, 'must end with a letter or digit'],
-  [{ allowDowngrade: true }, 'allowDowngrade requires image'],
+  [{ allowDowngrade: true }, 'allowDowngrade requires kinds: [AppDeployment]'],
+  [{ applications: [{ name: 'api' }] }, 'and either applications or image require each other'],
+  [{ kinds: ['AppDeployment'], applications: [{ name: 'api' }, { name: 'api' }] }, 'must name each application once'],
   [{ maxConcurrent: 101 }, 'less than or equal to 100'],
   [{ exclude: [{ name: 'spot' }] }, 'namespace: Required value'],
   [{ maintenance: { windows: [{ startTime: '24:00' }] } }, 'must be a time of day'],

@@ -13,7 +13,6 @@ export interface Health {
 
 /** The conditions besides `Ready` that a faulty version can break. They fail the gate if their severity is `warning`. */
 const GATED_TYPES: ReadonlySet<string> = new Set(['Accepted', 'Diverged', 'Published', 'BackedUp', 'BackupVerified']);
-const FAILED_ROLLOUT: ReadonlySet<string> = new Set(['RolloutAborted', 'ProgressDeadlineExceeded']);
 
 export function healthOf(resource: FleetMember): Health {
   const { kind, metadata, status } = resource;
@@ -44,7 +43,13 @@ export function standbyHealthOf(book: OrderBook): Health {
 /** An application stays `Ready` while its stable version serves, so a failed rollout shows only as `Stalled`. */
 export function appHealthOf(app: AppDeployment): Health {
   const stalled = trueCondition(app, 'Stalled');
-  return stalled === undefined ? healthOf(app) : { ...problemIn(stalled), isFinal: FAILED_ROLLOUT.has(stalled.reason) };
+  if (stalled === undefined) return healthOf(app);
+  const { from, to, aborted } = app.status?.lastRollout ?? {};
+  if (aborted === undefined) return { ...problemIn(stalled), isFinal: stalled.reason === 'ProgressDeadlineExceeded' };
+  // An aborted change of the configuration says nothing about the version.
+  if (from === to) return healthOf(app);
+  const problem = `Its rollout was aborted (${aborted.reason}): ${aborted.message}`;
+  return { problem, sinceMs: Date.parse(aborted.time), isFinal: true };
 }
 
 /** Describes the rollout that an application has not finished, if any. */

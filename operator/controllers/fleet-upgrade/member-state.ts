@@ -1,13 +1,14 @@
 /** Describes the three kinds in the same terms, so that the waves do not depend on the kind. */
 import {
-  AppDeployment,
+  type AppDeployment,
+  type FleetUpgrade,
   type FleetUpgradeSpec,
-  isSameRelease,
   OrderBook,
-  releaseOf,
   type SkipReason,
+  selectedVersionOf,
 } from '@sluice/api';
 import type { FleetMember, Upgradable } from '../framework/fleet-permit.ts';
+import { isApp, specifiesRelease, targetVersion } from '../framework/fleet-selection.ts';
 import { appHealthOf, type Health, healthOf, rolloutInProgress, standbyHealthOf } from './health.ts';
 
 export interface MemberState {
@@ -25,16 +26,17 @@ export interface MemberState {
   readonly health: Health;
 }
 
-export function isApp(resource: FleetMember): resource is AppDeployment {
-  return resource.kind === AppDeployment.kind;
-}
-
 export function isBook(resource: FleetMember): resource is OrderBook {
   return resource.kind === OrderBook.kind;
 }
 
 export function isStandby({ status }: OrderBook): boolean {
   return status?.recovery?.phase === 'Standby';
+}
+
+export function isAdmittedBy({ metadata }: FleetUpgrade, resource: FleetMember): boolean {
+  const admission = isApp(resource) ? resource.status?.admission : undefined;
+  return admission !== undefined && admission.fleetUpgradeUID === metadata.uid && admission.undone !== true;
 }
 
 export function memberStateOf(resource: FleetMember, target: FleetUpgradeSpec): MemberState {
@@ -60,29 +62,36 @@ function ineligibilityOf({ spec, status }: Upgradable): SkipReason | undefined {
     : undefined;
 }
 
-function appStateOf(app: AppDeployment, { version, image = '' }: FleetUpgradeSpec): MemberState {
-  const release = releaseOf(app);
-  const hasSelected = isSameRelease(release, { version, image });
+function appStateOf(app: AppDeployment, target: FleetUpgradeSpec): MemberState {
+  const selectedVersion = selectedVersionOf(app);
+  const hasSelected = selectedVersion === targetVersion(target, app);
   const health = appHealthOf(app);
   const rollout = rolloutInProgress(app);
-  const { from = release.version, completionTime } = app.status?.lastRollout ?? {};
+  const { from = selectedVersion, completionTime } = app.status?.lastRollout ?? {};
   // A new release must not interrupt a rollout that the owner started.
   const isBusy = !hasSelected && health.problem === undefined && rollout !== undefined;
   return {
-    ineligibility: appIneligibilityOf(app, hasSelected),
-    selectedVersion: release.version,
+    ineligibility: appIneligibilityOf(app, target, hasSelected),
+    selectedVersion,
     hasSelected,
     // Old pods may still drain, which can take hours and says nothing about the new version.
-    isRolledOut: rollout === undefined && app.status?.version === release.version,
-    isChangingVersion: rollout !== undefined && completionTime === undefined && from !== release.version,
+    isRolledOut: rollout === undefined && app.status?.version === selectedVersion,
+    isChangingVersion: rollout !== undefined && completionTime === undefined && from !== selectedVersion,
     channel: undefined,
     health: isBusy ? rollout : health,
   };
 }
 
-function appIneligibilityOf({ spec }: AppDeployment, hasSelected: boolean): SkipReason | undefined {
+function appIneligibilityOf(
+  app: AppDeployment,
+  target: FleetUpgradeSpec,
+  hasSelected: boolean,
+): SkipReason | undefined {
+  const { spec } = app;
   if (spec.upgrade !== 'Fleet') return 'Pinned';
   if (spec.replicas === 0) return 'ScaledToZero';
   // A rollout that is paused halfway holds its wave.
-  return spec.paused && !hasSelected ? 'Paused' : undefined;
+  if (hasSelected) return undefined;
+  if (spec.paused) return 'Paused';
+  return specifiesRelease(target, app) ? undefined : 'OtherVersion';
 }

@@ -8,6 +8,7 @@ import {
 } from '@sluice/api';
 import { isQuarantined, type ReconcileContext } from '@sluice/runtime';
 import { type FleetMember, unfinishedUpgrades } from '../framework/fleet-permit.ts';
+import { releasesApps } from '../framework/fleet-selection.ts';
 
 export type Catalog = Pick<ImageCatalog, CatalogKey>;
 
@@ -16,16 +17,15 @@ export interface Observed {
   readonly upgrade: FleetUpgrade;
   /** The other FleetUpgrades that have not completed. */
   readonly others: readonly FleetUpgrade[];
-  /** The applications of all namespaces if the upgrade has an image, and otherwise the resources of the catalog's kinds. */
+  /** The applications of all namespaces or the resources of the catalog's kinds. */
   readonly resources: readonly FleetMember[];
   readonly catalog: Catalog;
 }
 
 export function observe(ctx: ReconcileContext, upgrade: FleetUpgrade, catalog: Catalog): Observed {
-  const all: readonly FleetMember[] =
-    upgrade.spec.image === undefined
-      ? catalogKindNames.flatMap((kind) => ctx.cache.list<FleetMember>(kinds[kind].resource, ''))
-      : ctx.cache.list(AppDeployment, '');
+  const all: readonly FleetMember[] = releasesApps(upgrade)
+    ? ctx.cache.list(AppDeployment, '')
+    : catalogKindNames.flatMap((kind) => ctx.cache.list<FleetMember>(kinds[kind].resource, ''));
   return {
     upgrade,
     others: unfinishedUpgrades(ctx).filter(({ metadata }) => metadata.name !== upgrade.metadata.name),

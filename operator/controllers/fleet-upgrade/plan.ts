@@ -2,8 +2,9 @@ import type { FleetUpgrade, FleetUpgradeStatus } from '@sluice/api';
 import type { EventInput } from '@sluice/runtime';
 import type { Rejection } from '../framework/acceptance.ts';
 import { withConditionWarnings } from '../framework/condition-warnings.ts';
+import { releasesApps } from '../framework/fleet-selection.ts';
 import type { KindPlan } from '../framework/reconcile-kind.ts';
-import { assess } from './assess.ts';
+import { assess, resumeOf } from './assess.ts';
 import type { Observed } from './observe.ts';
 import { progressOf } from './progress.ts';
 import { completedStatus, statusOf } from './status.ts';
@@ -15,10 +16,10 @@ const noChildren = { before: [], apply: [], delete: [], after: [] } as const;
  * compare-and-swap, so neither a stale cache nor a former leader can exceed the limits or undo a halt.
  */
 export function plan(observed: Observed, nowMs: number, rejection?: Rejection): KindPlan<FleetUpgradeStatus, never> {
-  const { upgrade } = observed;
+  const upgrade = restartedIfResumed(observed.upgrade);
   if (upgrade.status?.completionTime !== undefined)
     return { ...noChildren, status: completedStatus(upgrade), events: [] };
-  const model = assess(observed, nowMs, rejection);
+  const model = assess({ ...observed, upgrade }, nowMs, rejection);
   const { ready, requeueAfterMs } = progressOf(upgrade, model, nowMs);
   const status = statusOf(upgrade, model, ready, nowMs);
   const change = {
@@ -33,6 +34,13 @@ export function plan(observed: Observed, nowMs: number, rejection?: Rejection): 
     events: withConditionWarnings(milestones(upgrade, status), change),
     ...(requeueAfterMs !== undefined && { requeueAfterMs }),
   };
+}
+
+/** A halt has undone the waves of applications, so a resume begins with the first wave again. */
+function restartedIfResumed(upgrade: FleetUpgrade): FleetUpgrade {
+  const { wave, startTime, soakStartTime, ...status } = upgrade.status ?? {};
+  const isResumed = status.failure !== undefined && resumeOf(upgrade) !== status.observedResume;
+  return isResumed && releasesApps(upgrade) ? { ...upgrade, status } : upgrade;
 }
 
 function milestones(

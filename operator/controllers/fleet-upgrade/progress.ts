@@ -1,9 +1,9 @@
 import { type FleetUpgrade, RESUME_ANNOTATION } from '@sluice/api';
 import { type ConditionInput, rfc3339 } from '@sluice/runtime';
+import { describe } from '../framework/fleet-selection.ts';
 import { minuteText } from '../framework/maintenance-windows.ts';
 import { truncateMessage } from '../sanitize-text.ts';
 import type { Model } from './assess.ts';
-import { describe } from './selection.ts';
 import { candidatesOf } from './waves.ts';
 
 /** What a FleetUpgrade is doing or waiting for. */
@@ -20,23 +20,23 @@ const UPGRADING_MS = 3_000;
 const WAITING_MS = 15_000;
 const CLOSED_WINDOW_MS = 300_000;
 
-export function progressOf({ spec }: FleetUpgrade, model: Model, nowMs: number): Progress {
+export function progressOf({ metadata, spec }: FleetUpgrade, model: Model, nowMs: number): Progress {
   const { targets, rejection, failure, unhealthy, position, active } = model;
   const waiting = (reason: string, message: string, requeueAfterMs = WAITING_MS): Progress => ({
     ready: { type: 'Ready', status: 'False', reason, message: truncateMessage(message) },
     requeueAfterMs,
   });
-  if (rejection !== undefined) return waiting(rejection.reason, rejection.message);
   if (failure !== undefined) {
     const cause =
       failure.kind === 'AppDeployment'
-        ? `failed on version ${spec.version}`
+        ? `failed in release ${spec.version}, so the upgraded applications return to their previous revisions`
         : `was unhealthy on version ${spec.version} for ${spec.progressDeadlineSeconds} seconds`;
     return waiting(
       'Halted',
-      `${failure.kind} ${failure.namespace}/${failure.name} ${cause}. Repair or exclude it, then set the ${RESUME_ANNOTATION} annotation to a new value. ${failure.message}`,
+      `${failure.kind} ${failure.namespace}/${failure.name} ${cause}. Repair or exclude it, then run: kubectl annotate fup/${metadata.name} ${RESUME_ANNOTATION}=${Date.parse(failure.time) / 1_000} --overwrite\n${failure.message}`,
     );
   }
+  if (rejection !== undefined) return waiting(rejection.reason, rejection.message);
   if (spec.paused) return waiting('Paused', 'No further upgrades start while spec.paused is true.');
   if (position.step === 'Complete') {
     const message = `${targets.upgraded.length} resources run version ${spec.version}, and ${targets.skipped.length} were skipped.`;

@@ -2,10 +2,10 @@ import { isDeepStrictEqual } from 'node:util';
 import { type FleetUpgrade, type FleetUpgradeStatus, MAX_SKIPPED_NAMES } from '@sluice/api';
 import { type ConditionInput, rfc3339 } from '@sluice/runtime';
 import { accepted } from '../framework/acceptance.ts';
+import { describe } from '../framework/fleet-selection.ts';
 import { setConditionsWithKstatus } from '../framework/kstatus.ts';
 import type { Model } from './assess.ts';
 import { completionMs, secondsPerResource } from './estimate.ts';
-import { describe } from './selection.ts';
 import type { Targets } from './targets.ts';
 
 export function statusOf(

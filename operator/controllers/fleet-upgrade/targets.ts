@@ -1,17 +1,18 @@
 import type { FleetUpgrade, FleetUpgradeStatus, SkipReason } from '@sluice/api';
-import { type FleetMember, isLater } from '../framework/fleet-permit.ts';
+import { type FleetMember, isLater, PERMIT_MS } from '../framework/fleet-permit.ts';
+import { releaseOrder, releasesApps, selectionOf, targetVersion } from '../framework/fleet-selection.ts';
 import { nextOpenPeriod, type Period } from '../framework/maintenance-windows.ts';
 import { isInChannel } from '../framework/release-channel.ts';
+import { asOneCustomer } from './customers.ts';
 import type { Health } from './health.ts';
 import { memberStateOf } from './member-state.ts';
-import { selectionOf } from './selection.ts';
 import { standbysBehind } from './standbys.ts';
 
 // The progress of a FleetUpgrade is derived from the resources, so its status stays small however many there are.
 
 export type ActiveEntry = NonNullable<FleetUpgradeStatus['active']>[number];
 
-/** The selected resources, by their state. */
+/** The selected resources, by their state. One application stands for all of its namespace. */
 export interface Targets {
   readonly skipped: { readonly resource: FleetMember; readonly reason: SkipReason }[];
   /** Resources on an earlier version. One that is not `isStartable` has recently become unhealthy, is being changed, or waits for its `standby`. */
@@ -29,34 +30,36 @@ export interface Targets {
     readonly resource: FleetMember;
     readonly entry: ActiveEntry | undefined;
     readonly health: Health | undefined;
+    /** Whether it needs a permit now, because the application before it has been upgraded. */
+    readonly isNext?: boolean;
   }[];
   /** Resources on the new version. `entry` is set if they were still upgrading at the previous reconcile. */
   readonly upgraded: {
     readonly resource: FleetMember;
     readonly entry: ActiveEntry | undefined;
     readonly health: Health;
+    /** Whether a customer had the version without this FleetUpgrade, as a new one does. It fills no wave. */
+    readonly isAhead?: boolean;
   }[];
 }
 
-/** A permit that a resource has not used after this time is withdrawn, for example because its window has closed. */
-const PERMIT_MS = 60_000;
-
-export function targetsOf({ spec, status }: FleetUpgrade, resources: readonly FleetMember[], nowMs: number): Targets {
-  const targets: Targets = { skipped: [], pending: [], upgrading: [], upgraded: [] };
+export function targetsOf(upgrade: FleetUpgrade, resources: readonly FleetMember[], nowMs: number): Targets {
+  const { spec, status } = upgrade;
   const selection = selectionOf(spec);
   const entries = new Map(status?.active?.map((entry) => [entry.uid, entry]));
-  const isNewer = memoize((version: string) => isLater(version, spec.version));
+  const isNewerThan = memoize((target: string) => memoize((version: string) => isLater(version, target)));
   const isOffered = memoize((channel: 'stable' | 'fast') => isInChannel(channel, spec.version));
   const periods = new Map<string, Period | undefined>();
 
-  function periodOf({ spec: { maintenance } }: FleetMember): Period | undefined {
-    const key = JSON.stringify(maintenance ?? null);
-    if (!periods.has(key)) periods.set(key, nextOpenPeriod([maintenance, spec.maintenance], nowMs));
+  function periodOf(members: readonly FleetMember[]): Period | undefined {
+    const schedules = members.map((one) => one.spec.maintenance);
+    const key = JSON.stringify(schedules);
+    if (!periods.has(key)) periods.set(key, nextOpenPeriod([...schedules, spec.maintenance], nowMs));
     return periods.get(key);
   }
 
   /** Adds the resource to one of the lists other than `skipped`, or returns why it is skipped. */
-  function place(resource: FleetMember): SkipReason | undefined {
+  function place(resource: FleetMember, targets: Targets): SkipReason | undefined {
     if (selection.excludes(resource)) return 'Excluded';
     const state = memberStateOf(resource, spec);
     const { ineligibility, selectedVersion, hasSelected, isRolledOut, isChangingVersion, channel, health } = state;
@@ -68,13 +71,14 @@ export function targetsOf({ spec, status }: FleetUpgrade, resources: readonly Fl
       else targets.upgrading.push({ resource, entry, health });
       return undefined;
     }
-    if (spec.allowDowngrade !== true && isNewer(selectedVersion)) return 'NewerVersion';
+    if (spec.allowDowngrade !== true && isNewerThan(targetVersion(spec, resource))(selectedVersion))
+      return 'NewerVersion';
     if (channel !== undefined && !isOffered(channel)) return 'OtherChannel';
     if (entry !== undefined && nowMs < Date.parse(entry.startTime) + PERMIT_MS) {
       targets.upgrading.push({ resource, entry, health: undefined });
       return undefined;
     }
-    const period = periodOf(resource);
+    const period = periodOf([resource]);
     if (period === undefined) return 'WindowNeverOpens';
     const isFit = health.problem === undefined || spec.includeUnready;
     if (!isFit && nowMs >= health.sinceMs + spec.progressDeadlineSeconds * 1_000) return 'NotReady';
@@ -83,11 +87,26 @@ export function targetsOf({ spec, status }: FleetUpgrade, resources: readonly Fl
     return undefined;
   }
 
-  for (const resource of resources) {
-    const reason = selection.selects(resource) ? place(resource) : undefined;
-    if (reason !== undefined) targets.skipped.push({ resource, reason });
+  function placeAll(members: readonly FleetMember[]): Targets {
+    const targets: Targets = { skipped: [], pending: [], upgrading: [], upgraded: [] };
+    for (const resource of members) {
+      const reason = place(resource, targets);
+      if (reason !== undefined) targets.skipped.push({ resource, reason });
+    }
+    return targets;
   }
-  return withStandbysFirst(targets, standbysBehind(resources, spec.version));
+
+  const selected = resources.filter(selection.selects);
+  if (!releasesApps(upgrade)) return withStandbysFirst(placeAll(selected), standbysBehind(resources, spec.version));
+  const customers = [...Map.groupBy(selected, ({ metadata }) => metadata.namespace).values()].map((apps) =>
+    asOneCustomer(upgrade, placeAll(apps.sort(releaseOrder(spec))), periodOf),
+  );
+  return {
+    skipped: customers.flatMap(({ skipped = [] }) => skipped),
+    pending: customers.flatMap(({ pending = [] }) => pending),
+    upgrading: customers.flatMap(({ upgrading = [] }) => upgrading),
+    upgraded: customers.flatMap(({ upgraded = [] }) => upgraded),
+  };
 }
 
 /** Holds back each pending primary while its standbys are upgraded, and skips it if one of them will not be. */
@@ -108,8 +127,8 @@ function withStandbysFirst(targets: Targets, standbysOf: (primary: FleetMember) 
 }
 
 /** Parsing a version for each of 10,000 resources would dominate a reconcile. */
-function memoize<K>(compute: (key: K) => boolean): (key: K) => boolean {
-  const known = new Map<K, boolean>();
+function memoize<K, V>(compute: (key: K) => V): (key: K) => V {
+  const known = new Map<K, V>();
   return (key) => {
     const value = known.get(key) ?? compute(key);
     known.set(key, value);

@@ -50,11 +50,12 @@ function hasRoom(spec: FleetUpgradeSpec, targets: Targets, wave: number): boolea
 function roomByKind({ kinds, waves }: FleetUpgradeSpec, targets: Targets, wave: number): Map<string, number> {
   const percent = waves[wave - 1] ?? 100;
   const startable = targets.pending.filter(({ isStartable }) => isStartable);
+  const upgraded = targets.upgraded.filter(({ isAhead }) => isAhead !== true);
   return new Map(
     kinds.map((kind) => {
       const count = (list: readonly { readonly resource: FleetMember }[]): number =>
         list.reduce((sum, { resource }) => sum + (resource.kind === kind ? 1 : 0), 0);
-      const started = count(targets.upgraded) + count(targets.upgrading);
+      const started = count(upgraded) + count(targets.upgrading);
       const total = started + count(targets.pending);
       // Only the last wave waits for resources that cannot start. In the others, they would enlarge the wave for the rest.
       const counted = percent === 100 ? total : started + count(startable);

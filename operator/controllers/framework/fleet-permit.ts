@@ -13,6 +13,9 @@ import type { Maintenance } from './maintenance-windows.ts';
 
 // A FleetUpgrade writes only its own status. The controller of a resource finds it in `status.active`, and changes the version.
 
+/** A permit that a resource has not used after this time is withdrawn, for example because its window has closed. */
+export const PERMIT_MS = 60_000;
+
 /** A resource that can follow a release channel. */
 export type Upgradable = Workload<CatalogKindName>;
 

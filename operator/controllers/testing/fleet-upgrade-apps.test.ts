@@ -1,263 +1,321 @@
-import { AppDeployment, FleetUpgrade, RESUME_ANNOTATION } from '@sluice/api';
-import { APP_LABEL } from '@sluice/contract';
-import { type KubeObject, Pod, ReplicaSet } from '@sluice/runtime';
-import { ApiServerModel, createModelCluster, type Stage, seededRandom, VirtualClock } from '@sluice/runtime/testing';
-import { expect, onTestFinished, test } from 'vitest';
-import { appDeploymentController } from '../app-deployment/controller.ts';
-import { fleetUpgradeController } from '../fleet-upgrade/controller.ts';
-import { addNode } from './cluster/nodes.ts';
-import { ClusterSimulator } from './cluster/simulator.ts';
-import { catalog } from './scenarios/catalog.ts';
-import { definitions } from './scenarios/definitions.ts';
-import { startInMemory } from './start-in-memory.ts';
+import { isDeepStrictEqual } from 'node:util';
+import { AppDeployment } from '@sluice/api';
+import { RESTART_AT_ANNOTATION, ROLLOUT_ACTION_ANNOTATION } from '@sluice/contract';
+import { ConfigMap, keyOf, Pod, ReplicaSet } from '@sluice/runtime';
+import { seededRandom } from '@sluice/runtime/testing';
+import { describe, expect, test } from 'vitest';
+import { byTier } from '../../../test-harness/tier.ts';
+import { operateFleet } from '../fleet-upgrade/testing/random-operations.ts';
+import { fleetCluster, imageOf, keyIn } from './fleet-cluster.ts';
 
-// The real controllers with simulated pods. The image `shop:broken` never becomes ready.
+const broken = { image: imageOf('broken') };
+const manualCanary = {
+  replicas: 2,
+  strategy: { type: 'Canary', canary: { steps: [{ weight: 50, autoPromote: false }] } },
+};
+const request = (text: string) => ({ metadata: { annotations: { [ROLLOUT_ACTION_ANNOTATION]: text } } });
+const withEnv = (env: object) => ({ template: { spec: { containers: [{ name: 'app', ...env }] } } });
+const migration = { gates: [{ name: 'migrate', before: 'Pods', job: { command: ['migrate'] } }] };
+const unready = { status: { conditions: [{ type: 'Ready', status: 'False' }] } };
 
-const apiVersion = 'sluice.dev/v1alpha1';
-const inShop = (name: string) => ({ namespace: 'shop', name });
-const upgradeKey = (name: string) => ({ namespace: '', name });
-const broken = { image: 'registry.example:5000/shop:broken' };
-const imageOf = (tag: string) => `registry.example:5000/shop:${tag}`;
-
-/** Starts applications on version 1.0.0 that have opted in, unless their entry in `specs` changes that. */
-async function cluster(specs: Record<string, object>) {
-  const clock = new VirtualClock();
-  const random = seededRandom(1);
-  const model = new ApiServerModel({ clock, random, crds: definitions, namespaces: ['shop'] });
-  const stage: Stage = {
-    clock,
-    random,
-    objects: (resource) => model.objects(resource),
-    find: (resource, key) => model.peek(resource, key),
-    onWrite: (fn) => void model.onWrite((write) => fn({ ...write, who: write.user, isOperator: false, sentAt: 0 })),
-    client: (userAgent) => createModelCluster(model, { userAgent }).client,
-  };
-  const simulator = new ClusterSimulator(stage, () => ({ sync: async () => {} }));
-  const client = stage.client('user');
-  const poll = async (pod: Pod) => simulator.kubelets.drainReport(pod);
-  const controllers = [
-    appDeploymentController({ catalog, poll, fleetUpgrades: true }),
-    fleetUpgradeController({ catalog }),
-  ];
-  const start = () =>
-    startInMemory(createModelCluster(model, { userAgent: 'operator' }), controllers, { clock, random });
-  let stop = start();
-  onTestFinished(async () => {
-    await stop();
-    expect([...simulator.failures, ...simulator.kubelets.severed]).toEqual([]);
+describe('the spec is the only truth', () => {
+  test('a merged version waits for its release, and is healthy meanwhile', async () => {
+    const { merge, release, running, reasons, app } = await fleetCluster({ a: {}, free: { upgrade: undefined } });
+    await merge('2.0.0');
+    expect(running()).toEqual({ a: '1.0.0', free: '2.0.0' });
+    expect(reasons('a')).toMatchObject({ Ready: 'AllRevisionsServed', UpToDate: 'WaitsForFleetUpgrade' });
+    expect(Object.keys(reasons('a')).filter((type) => ['Reconciling', 'Stalled'].includes(type))).toEqual([]);
+    expect(app('a').status).toMatchObject({ observedGeneration: 2, version: '1.0.0' });
+    expect(await release('2.0.0')).toMatchObject({ upgraded: 1, completionTime: expect.any(String) });
+    expect(running()).toEqual({ a: '2.0.0', free: '2.0.0' });
+    expect(app('a').metadata.generation).toBe(2);
   });
-  await addNode(client, 'worker');
-  const ports = [{ name: 'http', containerPort: 8080 }];
-  const defaults = { version: '1.0.0', image: imageOf('1.0.0'), upgrade: 'Fleet', ports, progressDeadlineSeconds: 30 };
-  for (const [name, own] of Object.entries(specs)) {
-    const spec = JSON.parse(JSON.stringify({ ...defaults, ...own }));
-    await client.create<KubeObject>(AppDeployment, {
-      apiVersion,
-      kind: 'AppDeployment',
-      metadata: inShop(name),
-      spec,
-    } as KubeObject);
-  }
-  await clock.advance(20_000);
 
-  const statusOf = (name: string) => model.peek(FleetUpgrade, upgradeKey(name))?.status;
-  async function upgrade(version: string, own: object = {}, name = `to-${version}`) {
-    const spec = { kinds: ['AppDeployment'], version, image: imageOf(version), soakSeconds: 10, ...own };
-    await client.create<KubeObject>(FleetUpgrade, {
-      apiVersion,
-      kind: 'FleetUpgrade',
-      metadata: { name },
-      spec,
-    } as KubeObject);
-    await clock.advance(150_000);
-    return statusOf(name);
-  }
-  async function edit(name: string, patch: object) {
-    await client.mergePatch(AppDeployment, inShop(name), patch);
-    await clock.advance(90_000);
-  }
-  /** Returns the tags that the pods of each application run. */
-  function running(): Record<string, string> {
-    const byApp = Map.groupBy(model.objects(Pod), ({ metadata }) => metadata.labels?.[APP_LABEL] ?? '');
-    const tagsOf = (pods: Pod[]) => new Set(pods.map(({ spec }) => spec?.containers[0]?.image?.split(':').at(-1)));
-    return Object.fromEntries([...byApp].map(([name, pods]) => [name, [...tagsOf(pods)].sort().join()]));
-  }
-  async function whileStopped(action: () => Promise<unknown>) {
-    await stop();
-    await action();
-    stop = start();
+  test('a late merge of an earlier release downgrades nobody, and a revert is a release', async () => {
+    const { merge, release, remove, running } = await fleetCluster({ a: {}, b: {} });
+    for (const version of ['1.2.1', '1.3.0']) {
+      await merge(version);
+      await release(version);
+    }
+    await merge('1.2.1');
+    await remove('1.2.1');
+    expect(await release('1.2.1')).toMatchObject({ skippedByReason: [{ reason: 'NewerVersion', count: 2 }] });
+    expect(running()).toEqual({ a: '1.3.0', b: '1.3.0' });
+    await remove('1.2.1');
+    await release('1.2.1', { allowDowngrade: true, soakSeconds: 600 });
+    expect(running()).toEqual({ a: '1.2.1', b: '1.3.0' });
+  });
+
+  test('a release that is applied before its merge waits for it, although a new customer has the version', async () => {
+    const { install, merge, release, clock, running } = await fleetCluster({ a: {} });
+    await install('new', { version: '2.0.0', image: imageOf('2.0.0') });
+    expect((await release('2.0.0'))?.conditions?.[0]).toMatchObject({ reason: 'NothingToUpgrade' });
+    expect(running()).toEqual({ a: '1.0.0', new: '2.0.0' });
+    await merge('2.0.0');
     await clock.advance(60_000);
-  }
-  const app = (name: string) => model.peek(AppDeployment, inShop(name));
-  return { model, client, clock, upgrade, edit, running, statusOf, whileStopped, app };
-}
-
-test('moves only the applications that opted in and have the same repository, and changes no spec', async () => {
-  const { model, upgrade, running } = await cluster({
-    a: {},
-    b: {},
-    pinned: { upgrade: 'Never' },
-    unset: { upgrade: undefined },
-    newer: { version: 'v3.0.0', image: imageOf('3.0.0') },
-    other: { image: 'registry.example:5000/shop-admin:1.0.0' },
+    expect(running()).toEqual({ a: '2.0.0', new: '2.0.0' });
   });
-  expect(await upgrade('2.0.0')).toMatchObject({
-    upgraded: 2,
-    completionTime: expect.any(String),
-    skippedByReason: [
-      { reason: 'NewerVersion', count: 1 },
-      { reason: 'Pinned', count: 2 },
-    ],
+
+  test('a variable, a ConfigMap and a migration move with their version, and never reach a pinned customer', async () => {
+    const cluster = await fleetCluster({ a: {}, b: {}, pinned: { upgrade: 'Never' } });
+    const { client, clock, merge, release, started, podsOf, reasons } = cluster;
+    const envFrom = [{ configMapRef: { name: 'settings' } }];
+    const settings = ['a', 'b', 'pinned'].map((namespace) => ({ namespace, name: 'settings' }));
+    for (const metadata of settings)
+      await client.create(ConfigMap, { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { MODE: 'old' } });
+    await merge('1.0.0', { configMaps: [{ name: 'settings' }], ...withEnv({ envFrom }) });
+    await clock.advance(60_000);
+    started.length = 0;
+    await merge('2.0.0', { ...migration, ...withEnv({ envFrom, env: [{ name: 'NEW', value: 'yes' }] }) });
+    for (const key of settings) await client.mergePatch(ConfigMap, key, { data: { MODE: 'new' } });
+    await clock.advance(60_000);
+    expect(started).toEqual([]);
+    await release('2.0.0');
+    expect([...new Set(started)]).toEqual(['a/api gate 2.0.0', 'a 2.0.0', 'b/api gate 2.0.0', 'b 2.0.0']);
+    expect(podsOf('b')[0]?.spec?.containers[0]?.env).toContainEqual({ name: 'NEW', value: 'yes' });
+    expect(reasons('pinned')).toMatchObject({ Progressing: 'RolloutComplete', UpToDate: 'HeldBack' });
   });
-  expect(running()).toEqual({
-    a: '2.0.0',
-    b: '2.0.0',
-    pinned: '1.0.0',
-    unset: '1.0.0',
-    newer: '3.0.0',
-    other: '1.0.0',
+
+  test('a rollout in progress keeps its own gates and steps when the next version is merged', async () => {
+    const { merge, release, edit, started, running } = await fleetCluster({ a: manualCanary });
+    await merge('2.0.0');
+    await release('2.0.0');
+    await merge('3.0.0', { ...migration, strategy: { type: 'Rolling', canary: null } });
+    expect(running()).toEqual({ a: '1.0.0,2.0.0' });
+    await edit('a', request('promote'));
+    expect(running()).toEqual({ a: '2.0.0' });
+    expect(started.filter((one) => one.includes('gate'))).toEqual([]);
   });
-  expect(new Set(model.objects(AppDeployment).map(({ metadata }) => metadata.generation))).toEqual(new Set([1]));
-});
 
-test('a failed rollout halts the fleet and is given up, and a resume tries it again', async () => {
-  const { model, client, clock, upgrade, running, statusOf, app } = await cluster({ a: {}, b: {}, c: {} });
-  await upgrade('2.0.0');
-  const status = await upgrade('3.0.0', { ...broken, waves: [50, 100] });
-  expect(status).toMatchObject({ wave: 1, failure: { message: expect.stringContaining('RolloutAborted') } });
-  expect(running()).toEqual({ a: '2.0.0', b: '2.0.0', c: '2.0.0' });
-  const tried = model
-    .objects(ReplicaSet)
-    .filter(({ spec }) => spec?.template?.spec?.containers[0]?.image === broken.image);
-  expect(tried.map(({ metadata }) => metadata.ownerReferences?.[0]?.name).sort()).toEqual(['a', 'b']);
-  for (const name of ['a', 'b']) {
-    expect(app(name)?.status).toMatchObject({ version: '2.0.0', fleetRelease: { version: '2.0.0' } });
-    expect(app(name)?.status?.conditions?.map(({ type }) => type)).not.toContain('Stalled');
-  }
-  await client.mergePatch(FleetUpgrade, upgradeKey('to-3.0.0'), {
-    metadata: { annotations: { [RESUME_ANNOTATION]: '1' } },
+  test.for([
+    ['small', {}],
+    ['too large to record', withEnv({ env: [{ name: 'BLOB', value: 'x'.repeat(70_000) }] })],
+  ] as const)('a waiting application whose template is %s scales and heals on its revision', async ([, spec]) => {
+    const { client, clock, merge, edit, podsOf, running } = await fleetCluster({ a: spec });
+    await merge('2.0.0');
+    await edit('a', { spec: { replicas: 3 } });
+    const [first] = podsOf('a') as [Pod];
+    await client.delete(Pod, keyOf(first), { preconditions: { uid: first.metadata.uid ?? '' } });
+    await clock.advance(60_000);
+    expect(podsOf('a')).toHaveLength(3);
+    expect(running()).toEqual({ a: '1.0.0' });
   });
-  await clock.advance(20_000);
-  expect(running()).toEqual({ a: '2.0.0,broken', b: '2.0.0,broken', c: '2.0.0' });
-  await clock.advance(90_000);
-  expect(statusOf('to-3.0.0')?.failure).toBeDefined();
-  expect(running()).toEqual({ a: '2.0.0', b: '2.0.0', c: '2.0.0' });
-});
 
-test('an application that fails during the soak time returns to its previous version', async () => {
-  const { model, client, clock, upgrade, running, statusOf } = await cluster({ a: {}, b: {} });
-  await upgrade('2.0.0', { soakSeconds: 600, progressDeadlineSeconds: 30 });
-  expect(running()).toEqual({ a: '2.0.0', b: '1.0.0' });
-  const { name = '' } = model.objects(Pod).find(({ metadata }) => metadata.labels?.[APP_LABEL] === 'a')?.metadata ?? {};
-  const conditions = [{ type: 'Ready', status: 'False' }];
-  await client.mergePatch(Pod, inShop(name), { status: { conditions } }, { subresource: 'status' });
-  await clock.advance(120_000);
-  expect(statusOf('to-2.0.0')?.failure).toMatchObject({ name: 'a', message: expect.stringContaining('TooFewReady') });
-  expect(running()).toEqual({ a: '1.0.0', b: '1.0.0' });
-});
-
-test('an owner who disables automatic rollback keeps the failed rollout, and the fleet halts', async () => {
-  const { upgrade, running } = await cluster({ a: { rollback: { automatic: false } }, b: {} });
-  expect((await upgrade('2.0.0', broken))?.failure?.message).toContain('ProgressDeadlineExceeded');
-  expect(running()).toEqual({ a: '1.0.0,broken', b: '1.0.0' });
-});
-
-test('a canary that waits for its promotion holds the wave', async () => {
-  const strategy = { type: 'Canary', canary: { steps: [{ weight: 50, autoPromote: false }] } };
-  const { upgrade, edit, running } = await cluster({ a: { strategy, replicas: 2 }, b: {} });
-  expect(await upgrade('2.0.0', { progressDeadlineSeconds: 30 })).toMatchObject({ active: [{ name: 'a' }] });
-  expect(running()).toEqual({ a: '1.0.0,2.0.0', b: '1.0.0' });
-  await edit('a', { metadata: { annotations: { 'sluice.dev/rollout': 'promote' } } });
-  expect(running()).toEqual({ a: '2.0.0', b: '2.0.0' });
-});
-
-test('a canary that an earlier FleetUpgrade started holds the wave of the next one', async () => {
-  const strategy = { type: 'Canary', canary: { steps: [{ weight: 50, autoPromote: false }] } };
-  const { client, model, upgrade, edit, running } = await cluster({ a: { strategy, replicas: 2 }, b: {} });
-  await upgrade('2.0.0');
-  const uid = model.peek(FleetUpgrade, upgradeKey('to-2.0.0'))?.metadata.uid ?? '';
-  await client.delete(FleetUpgrade, upgradeKey('to-2.0.0'), { preconditions: { uid } });
-  expect(await upgrade('2.0.0')).toMatchObject({ wave: 1, upgraded: 0 });
-  expect(running()).toEqual({ a: '1.0.0,2.0.0', b: '1.0.0' });
-  await edit('a', { metadata: { annotations: { 'sluice.dev/rollout': 'promote' } } });
-  expect(running()).toEqual({ a: '2.0.0', b: '2.0.0' });
-});
-
-test('a canary of the configuration on the new version does not hold the wave', async () => {
-  const strategy = { type: 'Canary', canary: { steps: [{ weight: 50, autoPromote: false }] } };
-  const released = { version: '2.0.0', image: imageOf('2.0.0') };
-  const { upgrade, edit, running } = await cluster({ a: { ...released, strategy, replicas: 2 }, b: {} });
-  await edit('a', { spec: { template: { metadata: { annotations: { theme: 'dark' } } } } });
-  await upgrade('2.0.0');
-  expect(running()).toEqual({ a: '2.0.0', b: '2.0.0' });
-});
-
-test('an application waits for its maintenance window, and a paused one is skipped', async () => {
-  const { clock, upgrade, edit, running } = await cluster({
-    a: { maintenance: { windows: [{ startTime: '00:30' }] } },
-    b: {},
+  test('a waiting application gets its ReplicaSet back', async () => {
+    const { client, clock, model, merge } = await fleetCluster({ a: {} });
+    await merge('2.0.0');
+    const [deleted] = model.objects(ReplicaSet) as [ReplicaSet];
+    await client.delete(ReplicaSet, keyOf(deleted), { preconditions: { uid: deleted.metadata.uid ?? '' } });
+    await clock.advance(60_000);
+    expect(model.objects(ReplicaSet)).toMatchObject([
+      { metadata: { name: deleted.metadata.name }, spec: deleted.spec },
+    ]);
   });
-  await edit('b', { spec: { paused: true } });
-  expect(await upgrade('2.0.0')).toMatchObject({ upgraded: 0, skippedByReason: [{ reason: 'Paused' }] });
-  expect(running()).toEqual({ a: '1.0.0', b: '1.0.0' });
-  await clock.advance(1_800_000);
-  expect(running()).toEqual({ a: '2.0.0', b: '1.0.0' });
+
+  test('a waiting application restarts on its revision', async () => {
+    const { clock, merge, edit, podsOf, running } = await fleetCluster({ a: {} });
+    await merge('2.0.0');
+    const before = podsOf('a').map(({ metadata }) => metadata.uid);
+    await edit('a', { metadata: { annotations: { [RESTART_AT_ANNOTATION]: new Date(clock.now()).toISOString() } } });
+    expect(podsOf('a').filter(({ metadata }) => before.includes(metadata.uid))).toEqual([]);
+    expect(running()).toEqual({ a: '1.0.0' });
+  });
+
+  test('a request admits one version once, also for a pinned customer', async () => {
+    const { merge, edit, running } = await fleetCluster({ a: {}, pinned: { upgrade: 'Never' } });
+    await merge('2.0.0');
+    await edit('pinned', request('admit version=2.0.0'));
+    expect(running()).toEqual({ a: '1.0.0', pinned: '2.0.0' });
+    await merge('3.0.0');
+    await edit('pinned', request('admit version=3.0.0'));
+    await merge('2.0.0');
+    expect(running()).toEqual({ a: '1.0.0', pinned: '3.0.0' });
+  });
+
+  test('the hold survives the loss of the status', async () => {
+    const { client, merge, release, running, whileStopped } = await fleetCluster({ a: {} });
+    await merge('2.0.0');
+    await release('2.0.0');
+    await merge('1.0.0');
+    await whileStopped(() => client.mergePatch(AppDeployment, keyIn('a'), { status: null }, { subresource: 'status' }));
+    expect(running()).toEqual({ a: '2.0.0' });
+  });
+
+  test('an application that release 1.0.0 moved past its spec stays, and its manifest catches up without a restart', async () => {
+    const ahead = { version: '2.0.0', image: imageOf('2.0.0') };
+    const replaces = { version: '1.0.0', image: imageOf('1.0.0') };
+    const cluster = await fleetCluster({ a: ahead, pinned: { ...ahead, upgrade: 'Never' } });
+    const { client, model, merge, started, whileStopped, reasons } = cluster;
+    started.length = 0;
+    await whileStopped(async () => {
+      const status = { selectedVersion: null, fleetRelease: { ...ahead, replaces } };
+      for (const app of model.objects(AppDeployment)) {
+        await client.mergePatch(AppDeployment, keyOf(app), { spec: replaces });
+        const stored = await client.mergePatch(AppDeployment, keyOf(app), { status }, { subresource: 'status' });
+        // The earlier operator still reads this field after the CRDs have been upgraded.
+        expect(stored.status?.fleetRelease).toEqual(status.fleetRelease);
+      }
+      const annotations = { 'sluice.dev/release-settings': null };
+      for (const one of model.objects(ReplicaSet))
+        await client.mergePatch(ReplicaSet, keyOf(one), { metadata: { annotations } });
+    });
+    expect(reasons('a')).toMatchObject({ Progressing: 'RolloutComplete', UpToDate: 'WaitsForFleetUpgrade' });
+    await merge('2.0.0');
+    expect(reasons('a').UpToDate).toBe('Admitted');
+    expect(started).toEqual([]);
+  });
+
+  test('an image selects the applications of its repository', async () => {
+    const { merge, edit, release, running } = await fleetCluster({ 'a/shop': {}, 'a/admin': {} });
+    await merge('2.0.0');
+    await edit('a/admin', { spec: { image: 'registry.example:5000/shop-admin:2.0.0' } });
+    await release('2.0.0', { applications: undefined, image: imageOf('2.0.0') });
+    expect(running()).toEqual({ 'a/shop': '2.0.0', 'a/admin': '1.0.0' });
+  });
+
+  test.for(Array.from({ length: byTier({ short: 1, long: 20 }) }, (_, index) => index + 1))(
+    'in random order %i of merges, releases, suspensions and reinstallations, no version changes outside a release',
+    { timeout: 120_000 },
+    async (seed) => {
+      const { client, clock } = await fleetCluster({});
+      await operateFleet({
+        client,
+        random: seededRandom(seed),
+        prefix: 'tenant',
+        tenants: 5,
+        applications: ['api', 'web'],
+        steps: 14,
+        async expectEventually(read, expected) {
+          for (let round = 0; round < 40; round++) {
+            await clock.advance(5_000);
+            if (isDeepStrictEqual(await read(), expected)) return;
+          }
+          expect(await read()).toEqual(expected);
+        },
+      });
+    },
+  );
 });
 
-test('a pin keeps the release of the fleet, and the spec applies again when it changes or opts out', async () => {
-  const { model, upgrade, edit, running, app } = await cluster({ pin: {}, fix: {}, leave: {}, follow: {} });
-  await upgrade('2.0.0', { waves: [100] });
-  const podsOf = (name: string) =>
-    model.objects(Pod).flatMap(({ metadata }) => (metadata.labels?.[APP_LABEL] === name ? [metadata.uid] : []));
-  const before = podsOf('follow');
-  await edit('pin', { spec: { upgrade: 'Never' } });
-  await edit('fix', { spec: { version: '1.0.1', image: imageOf('1.0.1') } });
-  await edit('leave', { spec: { upgrade: null } });
-  await edit('follow', { spec: { version: '2.0.0', image: imageOf('2.0.0') } });
-  expect(running()).toEqual({ pin: '2.0.0', fix: '1.0.1', leave: '1.0.0', follow: '2.0.0' });
-  expect(podsOf('follow')).toEqual(before);
-  expect(app('follow')?.status?.fleetRelease).toBeUndefined();
-});
+describe('the customer is the unit of a release', () => {
+  const two = { 'a/web': {}, a: {}, 'b/web': {}, b: {} };
 
-test('an earlier version needs allowDowngrade, and a version that is not semantic does not', async () => {
-  const { client, model, upgrade, running } = await cluster({ a: {} });
-  expect(await upgrade('0.9.0')).toMatchObject({ skippedByReason: [{ reason: 'NewerVersion' }] });
-  const uid = model.peek(FleetUpgrade, upgradeKey('to-0.9.0'))?.metadata.uid ?? '';
-  await client.delete(FleetUpgrade, upgradeKey('to-0.9.0'), { preconditions: { uid } });
-  await upgrade('0.8.0', { allowDowngrade: true });
-  expect(running()).toEqual({ a: '0.8.0' });
-  await upgrade('4f2a9c1');
-  expect(running()).toEqual({ a: '4f2a9c1' });
-});
+  test('a wave takes whole namespaces, and each gets its applications in order, with their own versions', async () => {
+    const { merge, edit, release, started } = await fleetCluster(two);
+    await merge('2.0.0');
+    for (const path of ['a/web', 'b/web']) await edit(path, { spec: { version: '7.0.0', image: imageOf('7.0.0') } }, 0);
+    started.length = 0;
+    const applications = [{ name: 'web', version: '7.0.0' }, { name: 'api' }];
+    expect(await release('2.0.0', { applications, soakSeconds: 600 })).toMatchObject({ upgraded: 1, total: 2 });
+    expect([...new Set(started)]).toEqual(['a/web 7.0.0', 'a 2.0.0']);
+  });
 
-test('an init container with the image of the application follows it', async () => {
-  const initContainers = [
-    { name: 'migrate', image: imageOf('1.0.0') },
-    { name: 'wait', image: 'busybox:1' },
-  ];
-  const { model, upgrade } = await cluster({ a: { template: { spec: { initContainers } } } });
-  await upgrade('2.0.0');
-  const images = model.objects(Pod).flatMap(({ spec }) => spec?.initContainers?.map(({ image }) => image));
-  expect(images).toEqual(expect.arrayContaining([imageOf('2.0.0'), 'busybox:1']));
-  expect(images).not.toContain(imageOf('1.0.0'));
-});
+  test.for<[string, string, object]>([
+    ['Pinned', 'b', { upgrade: 'Never' }],
+    ['Pinned', 'b/web', { upgrade: 'Never' }],
+    ['Paused', 'b/web', { paused: true }],
+    ['OtherVersion', 'b/web', { version: '3.0.0' }],
+  ])('a customer gets no application if one is skipped as %s (%s)', async ([reason, path, spec]) => {
+    const { merge, edit, release, running, reasons } = await fleetCluster(two);
+    await merge('2.0.0');
+    await edit(path, { spec }, 0);
+    expect(await release('2.0.0')).toMatchObject({ upgraded: 1, skippedByReason: [{ reason, count: 1 }] });
+    expect(running()).toEqual({ a: '2.0.0', 'a/web': '2.0.0', b: '1.0.0', 'b/web': '1.0.0' });
+    expect(reasons(path === 'b' ? 'b/web' : 'b').UpToDate).toBe('Behind');
+  });
 
-test('the release survives the loss of the status', async () => {
-  const { client, upgrade, running, whileStopped, app } = await cluster({ a: {} });
-  await upgrade('2.0.0');
-  await whileStopped(() => client.mergePatch(AppDeployment, inShop('a'), { status: null }, { subresource: 'status' }));
-  expect(running()).toEqual({ a: '2.0.0' });
-  expect(app('a')?.status?.fleetRelease).toEqual({
-    version: '2.0.0',
-    image: imageOf('2.0.0'),
-    replaces: { version: '1.0.0', image: imageOf('1.0.0') },
+  test('a resumed customer catches up in order, and runs its migration only then', async () => {
+    const { merge, edit, release, clock, started, running } = await fleetCluster(two);
+    for (const path of ['b', 'b/web']) await edit(path, { spec: { replicas: 0 } }, 30_000);
+    await merge('2.0.0', migration);
+    await release('2.0.0');
+    expect(started.filter((one) => /^b.*2\.0\.0/.test(one))).toEqual([]);
+    for (const path of ['b/web', 'b']) await edit(path, { spec: { replicas: 1 } }, 0);
+    await clock.advance(120_000);
+    const order = ['b/api gate 2.0.0', 'b 2.0.0', 'b/web gate 2.0.0', 'b/web 2.0.0'];
+    expect(started.filter((one) => /^b.*2\.0\.0/.test(one))).toEqual(order);
+    expect(running()).toMatchObject({ b: '2.0.0', 'b/web': '2.0.0' });
+  });
+
+  test('a customer who resumes while a later version waits is listed as behind', async () => {
+    const { merge, edit, release, running, reasons } = await fleetCluster({ a: {}, b: {} });
+    await edit('b', { spec: { replicas: 0 } });
+    await merge('2.0.0');
+    await release('2.0.0');
+    await merge('3.0.0');
+    await edit('b', { spec: { replicas: 1 } });
+    expect(running()).toEqual({ a: '2.0.0', b: '1.0.0' });
+    expect([reasons('a').UpToDate, reasons('b').UpToDate]).toEqual(['WaitsForFleetUpgrade', 'Behind']);
+  });
+
+  test('a canary that waits for its promotion holds the wave, also that of the next FleetUpgrade', async () => {
+    const { merge, release, remove, edit, running } = await fleetCluster({ a: manualCanary, b: {} });
+    await merge('2.0.0');
+    expect(await release('2.0.0', { progressDeadlineSeconds: 30 })).toMatchObject({ active: [{ namespace: 'a' }] });
+    await remove('2.0.0');
+    expect(await release('2.0.0')).toMatchObject({ wave: 1, upgraded: 0 });
+    expect(running()).toEqual({ a: '1.0.0,2.0.0', b: '1.0.0' });
+    await edit('a', request('promote'));
+    expect(running()).toEqual({ a: '2.0.0', b: '2.0.0' });
+  });
+
+  test('a customer waits for the maintenance windows of all of its applications', async () => {
+    const maintenance = { windows: [{ startTime: '00:30' }] };
+    const { clock, merge, release, running } = await fleetCluster({ a: {}, 'a/web': { maintenance } });
+    await merge('2.0.0');
+    await release('2.0.0');
+    expect(running()).toEqual({ a: '1.0.0', 'a/web': '1.0.0' });
+    await clock.advance(1_800_000);
+    expect(running()).toEqual({ a: '2.0.0', 'a/web': '2.0.0' });
   });
 });
 
-test('an aborted change of the configuration does not undo a completed release', async () => {
-  const { upgrade, edit, running, app } = await cluster({ a: {} });
-  await upgrade('2.0.0');
-  await edit('a', { spec: { template: { spec: { containers: [{ name: 'proxy', image: 'proxy:broken' }] } } } });
-  expect(app('a')?.status?.lastRollout?.aborted).toBeDefined();
-  expect(running()).toEqual({ a: '2.0.0' });
+describe('a halt undoes the release', () => {
+  test('a front end that fails takes its back end back, and a resume tries both again', async () => {
+    const cluster = await fleetCluster({ a: { revisionHistoryLimit: 0 }, 'a/web': {}, b: {} });
+    const { clock, merge, edit, release, resume, started, running, statusOf, reasons } = cluster;
+    await merge('2.0.0');
+    await edit('a/web', { spec: broken }, 0);
+    expect(await release('2.0.0')).toMatchObject({ wave: 1, upgraded: 0, failure: { namespace: 'a', name: 'web' } });
+    expect(started).toContain('a 2.0.0');
+    expect(running()).toEqual({ a: '1.0.0', 'a/web': '1.0.0', b: '1.0.0' });
+    expect(reasons('a/web')).toMatchObject({ Progressing: 'RolloutComplete', UpToDate: 'ReleaseUndone' });
+    await edit('a/web', { spec: { image: imageOf('2.0.0') } }, 0);
+    await resume('2.0.0');
+    await clock.advance(180_000);
+    expect(statusOf('2.0.0')?.completionTime).toBeDefined();
+    expect(running()).toEqual({ a: '2.0.0', 'a/web': '2.0.0', b: '2.0.0' });
+  });
+
+  test('all upgraded customers return, in reverse order and without steps, and a new one stays', async () => {
+    const cluster = await fleetCluster({ a: manualCanary, 'a/web': {}, b: {}, c: {} });
+    const { client, clock, install, merge, edit, release, started, running, podsOf } = cluster;
+    await merge('2.0.0');
+    await install('new', { version: '2.0.0', image: imageOf('2.0.0') });
+    await release('2.0.0', { waves: [50, 100], soakSeconds: 600, progressDeadlineSeconds: 30 }, 60_000);
+    await edit('a', request('promote'));
+    expect(running()).toMatchObject({ a: '2.0.0', 'a/web': '2.0.0', b: '2.0.0', c: '1.0.0' });
+    started.length = 0;
+    for (const pod of podsOf('b')) await client.mergePatch(Pod, keyOf(pod), unready, { subresource: 'status' });
+    await clock.advance(180_000);
+    expect(running()).toEqual({ a: '1.0.0', 'a/web': '1.0.0', b: '1.0.0', c: '1.0.0', new: '2.0.0' });
+    expect([...new Set(started.filter((one) => one.startsWith('a')))]).toEqual(['a/web 1.0.0', 'a 1.0.0']);
+  });
+
+  test('an owner who disables automatic rollback keeps the failed rollout', async () => {
+    const { merge, release, running } = await fleetCluster({ a: { rollback: { automatic: false } }, b: {} });
+    await merge('2.0.0', broken);
+    expect((await release('2.0.0'))?.failure?.message).toContain('ProgressDeadlineExceeded');
+    expect(running()).toEqual({ a: '1.0.0,broken', b: '1.0.0' });
+  });
+
+  test('a change that keeps the version is not held, and its abort halts no release', async () => {
+    const { merge, release, edit, running, app, statusOf } = await fleetCluster({ a: {} });
+    await merge('2.0.0');
+    await release('2.0.0', { soakSeconds: 600 }, 60_000);
+    await edit('a', { spec: { template: { spec: { containers: [{ name: 'proxy', image: 'proxy:broken' }] } } } });
+    expect(app('a').status?.lastRollout?.aborted).toBeDefined();
+    expect(statusOf('2.0.0')?.failure).toBeUndefined();
+    expect(running()).toEqual({ a: '2.0.0' });
+  });
 });

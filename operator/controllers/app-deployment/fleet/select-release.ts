@@ -1,96 +1,163 @@
-/** Decides whether an application runs the version and the image in its spec, or those of a FleetUpgrade. */
-import {
-  type AppDeployment,
-  type AppRelease,
-  type FleetRelease,
-  type FleetUpgrade,
-  isSameRelease,
-  releaseInForce,
-  repositoryOf,
-} from '@sluice/api';
-import { parseJson } from '@sluice/contract';
-import { isRecord, type ReplicaSet } from '@sluice/runtime';
-import { isLater } from '../../framework/fleet-permit.ts';
-import { nextOpenPeriod } from '../../framework/maintenance-windows.ts';
-import { ABORTED_ANNOTATION, FLEET_RELEASE_ANNOTATION } from '../names.ts';
+/** Decides whether an application rolls out the version in its spec, or stays on a revision that it already has. */
+import { type AppDeployment, type AppDeploymentStatus, type FleetUpgrade, isWaiting } from '@sluice/api';
+import type { ReplicaSet } from '@sluice/runtime';
+import { PERMIT_MS } from '../../framework/fleet-permit.ts';
+import { releaseOrder, selectionOf, specifiesRelease, targetVersion } from '../../framework/fleet-selection.ts';
+import { ABORTED_ANNOTATION } from '../names.ts';
 import { revisionOfSet } from '../revisions/revision-hash.ts';
 import { recordedSuccessor } from '../revisions/takeover-record.ts';
-import { releaseOfSet } from './release-spec.ts';
+import { requestOf } from '../rollout/actions.ts';
+import { heldReplicaSet, versionOfSet } from './held-spec.ts';
 
-/** What the FleetUpgrades of the cluster mean for one application. */
+type Admission = NonNullable<AppDeploymentStatus['admission']>;
+
+/** What the FleetUpgrades of the cluster mean for an application with `spec.upgrade: Fleet`. */
 export interface AppFleetView {
-  /** The FleetUpgrade that lets the application change to its release now. */
+  readonly upgrades: readonly FleetUpgrade[];
+  /** The FleetUpgrade that lets the application change its version now. */
   readonly permit: FleetUpgrade | undefined;
-  /** The FleetUpgrade that selected `status.fleetRelease`, unless it has completed or was deleted. */
-  readonly source: FleetUpgrade | undefined;
+  /** The applications of its namespace. */
+  readonly neighbors: readonly AppDeployment[];
 }
 
-/** Returns the release that replaces the one in the spec, if any. `fleet` is undefined if FleetUpgrades do not apply. */
+export interface Release {
+  readonly specVersion: string;
+  /** The revision that is in effect instead of the one that the spec describes. */
+  readonly heldOn?: ReplicaSet | undefined;
+  readonly admission?: Admission | undefined;
+  readonly catchUp?: boolean;
+  /** The latest FleetUpgrade that has completed, if it left the application on another version. */
+  readonly missed?: FleetUpgrade | undefined;
+  /** Whether the next step follows that of another application, whose changes trigger no reconcile. */
+  readonly awaitsNeighbor?: boolean;
+}
+
+/** How long after a halt an application waits for those that return before it. */
+const RETURN_ORDER_MS = 120_000;
+const noFleet: AppFleetView = { upgrades: [], permit: undefined, neighbors: [] };
+
 export function selectRelease(
   app: AppDeployment,
   replicaSets: readonly ReplicaSet[],
-  fleet: AppFleetView | undefined,
+  fleet: AppFleetView = noFleet,
   nowMs: number,
-): FleetRelease | undefined {
+): Release {
   const { spec, status } = app;
-  const release = releaseInForce(spec, status?.fleetRelease ?? recoveredRelease(app, replicaSets));
-  if (fleet === undefined) return release;
-  const replaces = { version: spec.version, image: spec.image };
-  const current = release === undefined ? replaces : { version: release.version, image: release.image };
-  const stableRevision = recordedSuccessor(app, replicaSets) ?? status?.stableRevision;
-  const stable = releaseOfSet(replicaSets.find((one) => revisionOfSet(one) === stableRevision));
-  const permitted = permittedRelease(app, current, fleet.permit, nowMs);
-  if (permitted !== undefined) return { ...permitted, replaces, previous: stable ?? current };
-  if (release?.previous === undefined || !hasFailed(app, release, stable, fleet.source)) return release;
-  return isSameRelease(release.previous, replaces) ? undefined : { ...release.previous, replaces };
+  const specVersion = spec.version;
+  if (spec.upgrade === undefined) return { specVersion };
+  const halted = haltedUpgrade(app, fleet);
+  const awaitsNeighbor = halted !== undefined && !mayReturn(app, halted, fleet.neighbors, nowMs);
+  const previous = setOf(replicaSets, status?.admission?.previousRevision);
+  const returnsNow = halted !== undefined && !awaitsNeighbor && previous !== undefined;
+  const admission = status?.admission && { ...status.admission, ...(returnsNow && { undone: true }) };
+  const running = (admission?.undone ? previous : undefined) ?? runningSet(app, replicaSets);
+  const isAdmitted = status?.selectedVersion === specVersion && !returnsNow;
+  if (isAdmitted || running === undefined || versionOfSet(running) === specVersion) {
+    const hasReturned = admission?.undone && !returnsNow && status?.lastRollout?.completionTime !== undefined;
+    return { specVersion, admission: hasReturned ? undefined : admission, awaitsNeighbor };
+  }
+  if (isRequested(app)) return { specVersion };
+  if (fleet.permit !== undefined && isPermitted(app, fleet.permit, nowMs)) {
+    return { specVersion, admission: admissionBy(fleet.permit, app, replicaSets) };
+  }
+  const hasNoPods = replicaSets.every((one) => one.spec?.replicas === 0);
+  const catchUp = spec.upgrade === 'Fleet' && (hasNoPods || status?.catchUp === true);
+  const missed = missedUpgrade(app, running, fleet.upgrades);
+  const held = { specVersion, heldOn: running, admission, catchUp, missed, awaitsNeighbor };
+  if (missed === undefined || !catchUp || spec.replicas === 0 || !specifiesRelease(missed.spec, app)) return held;
+  if (!mayCatchUp(app, missed, fleet.neighbors)) return { ...held, awaitsNeighbor: true };
+  return { specVersion, admission: admissionBy(missed, app, replicaSets) };
 }
 
-/** Repeats the checks of the FleetUpgrade controller, because the spec may have changed since it gave the permit. */
-function permittedRelease(
-  { spec }: AppDeployment,
-  current: AppRelease,
-  permit: FleetUpgrade | undefined,
-  nowMs: number,
-): Omit<FleetRelease, 'replaces'> | undefined {
-  if (permit?.spec.image === undefined || spec.upgrade !== 'Fleet' || spec.paused) return undefined;
-  const { version, image, allowDowngrade = false, maintenance } = permit.spec;
-  if (repositoryOf(image) !== repositoryOf(spec.image)) return undefined;
-  if (isLater(current.version, version) && !allowDowngrade) return undefined;
-  const isOpen = nextOpenPeriod([spec.maintenance, maintenance], nowMs)?.startMs === nowMs;
-  return isOpen ? { version, image, fleetUpgradeName: permit.metadata.name } : undefined;
+function setOf(replicaSets: readonly ReplicaSet[], revision: string | undefined): ReplicaSet | undefined {
+  return replicaSets.find((one) => revisionOfSet(one) === revision);
 }
 
-/**
- * Whether the application gives up its release. An aborted release is kept until its FleetUpgrade has halted, because
- * that would otherwise miss the failure and start the same rollout again.
- */
-function hasFailed(
-  { metadata, spec, status }: AppDeployment,
-  release: FleetRelease,
-  stable: AppRelease | undefined,
-  source: FleetUpgrade | undefined,
-): boolean {
-  const failure = source?.status?.failure;
-  if (source !== undefined && failure === undefined) return false;
-  // Once the release is stable, an abort concerns a later change, such as one of the configuration.
-  if (status?.lastRollout?.aborted !== undefined && !isSameRelease(release, stable)) return true;
-  const isCause = failure !== undefined && failure.namespace === metadata.namespace && failure.name === metadata.name;
-  return isCause && spec.rollback?.automatic !== false;
-}
-
-/** Restores the release from the newest ReplicaSet with pods if the status was lost, as it is in a cluster restore. */
-function recoveredRelease({ status }: AppDeployment, replicaSets: readonly ReplicaSet[]): FleetRelease | undefined {
-  if (status?.lastRollout !== undefined) return undefined;
+/** Returns the ReplicaSet that the application runs or is rolling out. Undefined for a new application. */
+function runningSet(app: AppDeployment, replicaSets: readonly ReplicaSet[]): ReplicaSet | undefined {
+  const { currentRevision, stableRevision, lastRollout } = app.status ?? {};
+  const current = setOf(replicaSets.concat(heldReplicaSet(app) ?? []), currentRevision);
+  const stable = setOf(replicaSets, stableRevision);
+  const known = lastRollout?.aborted === undefined ? (current ?? stable) : (stable ?? current);
+  if (known !== undefined) return known;
+  // The status was lost, as it is in a cluster restore.
   const createdTime = ({ metadata }: ReplicaSet): string => metadata.creationTimestamp ?? '';
-  const newestFirst = replicaSets.toSorted((a, b) => createdTime(b).localeCompare(createdTime(a)));
-  const candidates = newestFirst.filter(({ metadata }) => metadata.annotations?.[ABORTED_ANNOTATION] === undefined);
-  // An application that is scaled to zero has no ReplicaSet with pods.
-  const replicaSet = candidates.find(({ spec }) => spec?.replicas !== 0) ?? candidates[0];
-  const release = releaseOfSet(replicaSet);
-  const replaces = parseJson(replicaSet?.metadata.annotations?.[FLEET_RELEASE_ANNOTATION]);
-  if (release === undefined || !isRecord(replaces)) return undefined;
-  const { version, image } = replaces;
-  return typeof version === 'string' && typeof image === 'string'
-    ? { ...release, replaces: { version, image } }
-    : undefined;
+  const candidates = replicaSets
+    .filter(({ metadata }) => metadata.annotations?.[ABORTED_ANNOTATION] === undefined)
+    .sort((a, b) => createdTime(b).localeCompare(createdTime(a)));
+  const withPods = candidates.find(({ spec }) => spec?.replicas !== 0);
+  return withPods ?? setOf(replicaSets, recordedSuccessor(app, replicaSets)) ?? candidates[0];
+}
+
+/** Whether a user has admitted the version. After the loss of the status, the request may be an old one. */
+function isRequested(app: AppDeployment): boolean {
+  const request = requestOf(app) ?? '';
+  const isNew = app.status?.lastRollout !== undefined && request !== app.status.handledRequest;
+  return isNew && request.split(/\s/).includes(`version=${app.spec.version}`);
+}
+
+/** The spec may have changed since the permit was given, and the operator may have been down. */
+function isPermitted(app: AppDeployment, { spec, status }: FleetUpgrade, nowMs: number): boolean {
+  const { startTime = '' } = status?.active?.find(({ uid }) => uid === app.metadata.uid) ?? {};
+  return nowMs < Date.parse(startTime) + PERMIT_MS && !app.spec.paused && specifiesRelease(spec, app);
+}
+
+function admissionBy({ metadata }: FleetUpgrade, app: AppDeployment, replicaSets: readonly ReplicaSet[]): Admission {
+  const previousRevision = recordedSuccessor(app, replicaSets) ?? app.status?.stableRevision;
+  return {
+    fleetUpgradeName: metadata.name,
+    fleetUpgradeUID: metadata.uid ?? '',
+    ...(previousRevision !== undefined && { previousRevision }),
+  };
+}
+
+/** Returns the FleetUpgrade whose halt the application has yet to follow by returning to its previous revision. */
+function haltedUpgrade({ spec, status }: AppDeployment, { upgrades }: Pick<AppFleetView, 'upgrades'>) {
+  const { fleetUpgradeUID, previousRevision, undone } = status?.admission ?? {};
+  if (previousRevision === undefined || undone || spec.upgrade !== 'Fleet') return undefined;
+  if (spec.paused || spec.rollback?.automatic === false) return undefined;
+  return upgrades.find((one) => one.metadata.uid === fleetUpgradeUID && one.status?.failure !== undefined);
+}
+
+/** Applications return in reverse order. The wait is limited, because the halted version is known to be faulty. */
+function mayReturn(app: AppDeployment, halted: FleetUpgrade, neighbors: readonly AppDeployment[], nowMs: number) {
+  const isReturning = (one: AppDeployment): boolean =>
+    haltedUpgrade(one, { upgrades: [halted] }) !== undefined ||
+    (one.status?.admission?.undone === true && !isRolledOut(one));
+  const isLate = nowMs >= Date.parse(halted.status?.failure?.time ?? '') + RETURN_ORDER_MS;
+  return isLate || !neighborsIn(halted, app, neighbors).after.some(isReturning);
+}
+
+/** Only the latest release counts, so that a late merge of an earlier version finds nothing that admits it. */
+function missedUpgrade(app: AppDeployment, running: ReplicaSet, upgrades: readonly FleetUpgrade[]) {
+  const completionOf = ({ status }: FleetUpgrade): string => status?.completionTime ?? '';
+  const latest = upgrades
+    .filter((one) => completionOf(one) > (running.metadata.creationTimestamp ?? ''))
+    .sort((a, b) => completionOf(b).localeCompare(completionOf(a)))
+    .find(({ spec }) => selectionOf(spec).selects(app));
+  if (latest === undefined || selectionOf(latest.spec).excludes(app)) return undefined;
+  return targetVersion(latest.spec, app) === versionOfSet(running) ? undefined : latest;
+}
+
+/** A resumed customer gets the applications as any other does: all of them, and in order. */
+function mayCatchUp(app: AppDeployment, missed: FleetUpgrade, neighbors: readonly AppDeployment[]): boolean {
+  const { before, after } = neighborsIn(missed, app, neighbors);
+  const isUpgraded = (one: AppDeployment): boolean =>
+    isRolledOut(one) && one.status?.version === targetVersion(missed.spec, one);
+  const follows = (one: AppDeployment): boolean =>
+    specifiesRelease(missed.spec, one) && (one.status?.catchUp === true || !isWaiting(one));
+  return before.every(isUpgraded) && after.every(follows);
+}
+
+function neighborsIn({ spec }: FleetUpgrade, app: AppDeployment, neighbors: readonly AppDeployment[]) {
+  const selected = neighbors.filter(selectionOf(spec).selects);
+  const compare = releaseOrder(spec);
+  return {
+    before: selected.filter((one) => compare(one, app) < 0),
+    after: selected.filter((one) => compare(one, app) > 0),
+  };
+}
+
+function isRolledOut({ status }: AppDeployment): boolean {
+  return status?.version !== undefined && status.version === status.selectedVersion;
 }

@@ -1,19 +1,19 @@
 import type { AppDeployment } from '@sluice/api';
 import { drainImageOf } from '@sluice/drain';
-import { canonicalJson, type PlannedApply, type Service } from '@sluice/runtime';
+import type { PlannedApply, Service } from '@sluice/runtime';
 import { type BackendRef, HTTPRoute } from '../../children/http-route.ts';
 import { desiredRoutes } from '../../children/routes.ts';
 import { planSettings } from '../../framework/failure-reporting.ts';
 import type { Model } from '../assess.ts';
 import { wantedReloadTarget } from '../config/reloader.ts';
 import { wantedSnapshots } from '../config/snapshots.ts';
+import { releaseRecord } from '../fleet/held-spec.ts';
 import { migrationRecords } from '../gates/before-pods.ts';
 import { blockingRun } from '../gates/gate-runs.ts';
 import { dueJobs } from '../gates/plan-gates.ts';
 import {
   ABORTED_ANNOTATION,
   AWAITS_GATES_ANNOTATION,
-  FLEET_RELEASE_ANNOTATION,
   MIGRATED_ANNOTATION,
   podSelector,
   revisionSelector,
@@ -105,12 +105,11 @@ function sizedCurrent(
   });
   const snapshots = Object.fromEntries(config.sources.map(({ source, snapshot }) => [source.metadata.name, snapshot]));
   const migrated = migrationRecords(app, all, beforePods);
-  const { fleetRelease } = observed;
   const earlierTakeover = replicaSet?.metadata.annotations?.[TAKEOVER_ANNOTATION];
   const marks = {
     ...(earlierTakeover !== undefined && { [TAKEOVER_ANNOTATION]: earlierTakeover }),
     ...takeover,
-    ...(fleetRelease !== undefined && { [FLEET_RELEASE_ANNOTATION]: canonicalJson(fleetRelease.replaces) }),
+    ...releaseRecord(app.spec),
     ...(blockingRun(beforePods) !== undefined && { [AWAITS_GATES_ANNOTATION]: 'true' }),
     ...(migrated.length > 0 && { [MIGRATED_ANNOTATION]: migrated.join() }),
     ...(position.aborted &&

@@ -25,7 +25,8 @@ export function surplusChildren(
   const { app, services, autoscalers, disruptionBudgets } = observed;
   // Until the status names another revision, the ReplicaSet of an aborted one is the record of its code.
   const aborted = app.status?.lastRollout?.aborted && app.status.currentRevision;
-  const candidates = others.filter(({ revision }) => revision !== stable?.revision && revision !== aborted);
+  const needed = [stable?.revision, aborted, observed.release?.admission?.previousRevision];
+  const candidates = others.filter(({ revision }) => !needed.includes(revision));
   const expired = isHeld(state) ? [] : history(app, candidates);
   const served = new Set([hash, ...all.filter(isServed).map(({ revision }) => revision)]);
   const isWorker = shared?.ports.length === 0 && !hasPodsWithPorts(all);

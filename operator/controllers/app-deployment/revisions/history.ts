@@ -1,7 +1,7 @@
 import type { AppDeployment, AppDeploymentStatus } from '@sluice/api';
 
 /** The maximum length of `status.completedRevisions`. */
-const MAX_COMPLETED = 10;
+export const MAX_COMPLETED = 10;
 
 /** Returns the next `status.completedRevisions`. `aborted` is the revision whose rollout is aborted now, if any. */
 export function completedRevisions(
