@@ -234,7 +234,7 @@ export const conditionReasons: readonly ConditionReasons[] = [
       ['HistoryLost', 'True', 'OrderBook: it has seen a standby, and the target has lost its history.', 'warning'],
       ['AlreadyPromoted', 'True', 'OrderBook: another standby was promoted first.', 'warning'],
       ['BackupFails', 'True', 'Backup: the backup pod reports the error in the message.', 'warning'],
-      ['Halted', 'True', 'FleetUpgrade: an upgraded resource stayed unhealthy.', 'warning'],
+      ['Halted', 'True', 'FleetUpgrade: an upgraded resource failed.', 'warning'],
     ],
   },
   {
@@ -648,8 +648,19 @@ export const conditionReasons: readonly ConditionReasons[] = [
       ['Soaking', 'False', 'A wave is upgraded, and must stay healthy for `spec.soakSeconds`.', 'info'],
       ['WaitingForWindow', 'False', 'No remaining resource has an open maintenance window.', 'info'],
       ['WaitingForHealth', 'False', 'The resource in the message is unhealthy.', 'info'],
+      ['WaitingForMetrics', 'False', 'The soak time has passed, but `ErrorRateNormal` is not `True`.', 'info'],
       ['Paused', 'False', '`spec.paused` is set.', 'info'],
-      ['Halted', 'False', 'A rollout failed, or an upgraded resource stayed unhealthy.', 'warning'],
+      ['Halted', 'False', 'A rollout failed, errors increased, or an upgraded resource stayed unhealthy.', 'warning'],
+    ],
+  },
+  {
+    type: 'ErrorRateNormal',
+    kinds: [FLEET],
+    reasons: [
+      ['NoIncrease', 'True', 'The new version had no more errors than the others in the last soak time.', 'ok'],
+      ['ErrorsIncreased', 'False', 'It has more. The wave is held, and halts if the version is the cause.', 'info'],
+      ['NoData', 'Unknown', 'Prometheus is unavailable or has too few requests, so the wave is held.', 'info'],
+      ['NotChecked', 'Unknown', 'The operator has no Prometheus, or the spec disables the check.', 'info'],
     ],
   },
 ];

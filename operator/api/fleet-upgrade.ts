@@ -140,6 +140,9 @@ const spec = object(
       'Whether to upgrade resources that are already unhealthy. Use it to replace a version that made them fail.',
       { default: false },
     ),
+    allowUncheckedErrors: optional(
+      flag('Whether a wave passes without a check of its 5xx responses in Prometheus. Use it for resources that are idle or export no metrics.'),
+    ),
     paused: flag('Stops starting upgrades. Upgrades in progress continue.', { default: false }),
   },
   {
@@ -214,13 +217,14 @@ const status = object('Most recently observed progress of the FleetUpgrade.', {
   failure: optional(
     object(`The failure that halted the upgrade. Change the ${RESUME_ANNOTATION} annotation to continue.`, {
       ...reference,
-      message: text('The condition that the resource reported.', { max: 1024 }),
+      message: text('The condition that the resource reported, or its errors.', { max: 1024 }),
       time: time('Time at which the upgrade halted.'),
     }),
   ),
   observedResume: optional(text(`Last handled value of the ${RESUME_ANNOTATION} annotation.`, { min: 0, max: 1024 })),
   startTime: optional(time('Time at which the first wave started.')),
   soakStartTime: optional(time('Time at which the current wave was fully upgraded.')),
+  errorsIncreasedTime: optional(time('Time since which the new version has had more errors. A minute later, the upgrade halts.')),
   secondsPerResource: count('Moving average of the time that the upgrade of one resource takes.'),
   estimatedCompletionTime: optional(
     time('Earliest expected completion. Unset until one resource has been upgraded, and while paused or halted.'),
@@ -254,6 +258,7 @@ export const fleetUpgradeKind: KindDefinition<FleetUpgrade> = {
   conditions: {
     Accepted: 'The upgrade can be carried out. While this is False, no resource starts to upgrade.',
     Ready: 'All resources that are not skipped run the version, and the last soak time has passed.',
+    ErrorRateNormal: 'The share of 5xx responses has not increased with the new version. Unknown if it is not checked.',
     ...kstatusConditions,
   },
   columns: [

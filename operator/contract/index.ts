@@ -15,6 +15,7 @@ export * from './pod-references.ts';
 export * from './program.ts';
 export * from './protocol/index.ts';
 export * from './publishing.ts';
+export * from './recording-rules.ts';
 export * from './sequence-counter.ts';
 export * from './standby.ts';
 export * from './trading.ts';

@@ -1,4 +1,5 @@
 import { catalogKindNames } from '@sluice/api';
+import { ERROR_RATE_RECORD as ERRORS, REQUEST_RATE_RECORD as REQUESTS } from '@sluice/contract';
 import { serviceMetrics } from '../../../libraries/kit/metrics.ts';
 import { resourceMetrics } from '../../../operator/resource-metrics.ts';
 import type { Alert, RecordingRule, Runbook } from './alert.ts';
@@ -8,8 +9,6 @@ import { logs, status, undoRollout } from './steps.ts';
 /** The fraction of HTTP requests that must not fail. The Helm chart replaces the expression of this record. */
 const OBJECTIVE = 'sluice:availability_objective:ratio';
 export const ERROR_BUDGET = `(1 - scalar(max(${OBJECTIVE})))`;
-const REQUESTS = 'sluice:http_requests:rate5m';
-const ERRORS = 'sluice:http_errors:rate5m';
 /** The number of errors that the short window needs, so that one failed request to an idle service does not page. */
 const MIN_ERRORS = 10;
 /** The name of an AppDeployment's pod: <name>-<revision>-<suffix>. */

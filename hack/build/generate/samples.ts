@@ -175,6 +175,7 @@ export const samples: readonly Sample[] = [
       exclude: [{ namespace: 'acme', name: 'spot' }],
       waves: [1, 10, 50, 100],
       soakSeconds: 600,
+      allowUncheckedErrors: false,
       maxConcurrent: 5,
       progressDeadlineSeconds: 600,
       maintenance: {

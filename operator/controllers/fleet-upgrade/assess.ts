@@ -10,6 +10,7 @@ import type { Rejection } from '../framework/acceptance.ts';
 import type { FleetMember } from '../framework/fleet-permit.ts';
 import { truncateMessage } from '../sanitize-text.ts';
 import { rejectionOf } from './acceptance.ts';
+import { checkErrors, type ErrorCheck } from './error-check.ts';
 import type { Observed } from './observe.ts';
 import { type ActiveEntry, type Targets, targetsOf } from './targets.ts';
 import { nextResources, type Position, positionOf } from './waves.ts';
@@ -27,6 +28,7 @@ export interface Model {
   readonly resume: string | undefined;
   /** An upgraded resource that is unhealthy, but not yet for long enough to halt the upgrade. It closes the health gate. */
   readonly unhealthy: Targets['upgraded'][number] | undefined;
+  readonly errors: ErrorCheck;
   /** Whether the upgrade is accepted, and is neither paused nor halted. */
   readonly isRunning: boolean;
   readonly position: Position;
@@ -45,11 +47,12 @@ export function assess(observed: Observed, nowMs: number, earlierRejection?: Rej
   const rejection = earlierRejection ?? rejectionOf(observed, targets);
   const resume = resumeOf(upgrade);
   const standing = resume === status?.observedResume ? status?.failure : undefined;
-  const failure = standing ?? (rejection === undefined ? findFailure(upgrade, targets, nowMs) : undefined);
+  const errors = checkErrors(observed, nowMs);
+  const failure = standing ?? (rejection === undefined ? findFailure(upgrade, targets, errors, nowMs) : undefined);
   const unhealthy = targets.upgraded.find(({ health }) => health.problem !== undefined);
   const isRunning = rejection === undefined && failure === undefined && !spec.paused;
   const isGateOpen = isRunning && unhealthy === undefined;
-  const position = positionOf(upgrade, targets, isGateOpen, nowMs);
+  const position = positionOf(upgrade, targets, isGateOpen && errors.obstacle === undefined, nowMs);
   const starting = isGateOpen && position.step === 'Upgrade' ? nextResources(spec, targets, position.wave, nowMs) : [];
   const continuing = targets.upgrading.filter(({ isNext }) => isGateOpen && isNext).map(({ resource }) => resource);
   const active = [
@@ -60,7 +63,7 @@ export function assess(observed: Observed, nowMs: number, earlierRejection?: Rej
       startTime: rfc3339(nowMs),
     })),
   ].slice(0, MAX_CONCURRENT);
-  return { targets, rejection, failure, resume, unhealthy, isRunning, position, active };
+  return { targets, rejection, failure, resume, unhealthy, errors, isRunning, position, active };
 }
 
 export function resumeOf({ metadata, status }: FleetUpgrade): string | undefined {
@@ -68,8 +71,9 @@ export function resumeOf({ metadata, status }: FleetUpgrade): string | undefined
   return annotation === undefined ? status?.observedResume : truncateMessage(annotation);
 }
 
-/** Finds a resource whose rollout has failed, or that has been unhealthy on the new version for the whole progress deadline. */
-function findFailure({ spec }: FleetUpgrade, { upgrading, upgraded }: Targets, nowMs: number): Failure | undefined {
+/** Finds a resource with too many errors, one whose rollout has failed, or one that has been unhealthy on the new version for the whole progress deadline. */
+function findFailure({ spec }: FleetUpgrade, { upgrading, upgraded }: Targets, { culprit, obstacle = '' }: ErrorCheck, nowMs: number): Failure | undefined {
+  if (culprit !== undefined) return { ...referenceTo(culprit), message: obstacle, time: rfc3339(nowMs) };
   const limitMs = nowMs - spec.progressDeadlineSeconds * 1_000;
   for (const { resource, entry, health } of [...upgrading, ...upgraded]) {
     if (health?.problem === undefined) continue;

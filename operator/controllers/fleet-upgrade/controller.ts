@@ -1,14 +1,15 @@
 import { FleetUpgrade, type FleetUpgradeStatus, workloadResources } from '@sluice/api';
 import { type Controller, controller } from '@sluice/runtime';
 import { type Kind, reconcileKind } from '../framework/reconcile-kind.ts';
+import type { Query } from './error-rates.ts';
 import { type Catalog, type Observed, observe } from './observe.ts';
 import { plan } from './plan.ts';
 
 /** Returns the controller that decides which resources may upgrade next. */
-export function fleetUpgradeController({ catalog }: { readonly catalog: Catalog }): Controller {
+export function fleetUpgradeController({ catalog, measure }: { readonly catalog: Catalog; readonly measure?: Query | undefined }): Controller {
   const kind: Kind<FleetUpgrade, Observed, FleetUpgradeStatus, never> = {
     resource: FleetUpgrade,
-    observe: async (ctx, upgrade) => observe(ctx, upgrade, catalog),
+    observe: (ctx, upgrade) => observe(ctx, upgrade, catalog, measure),
     plan,
     perform: async () => {},
   };

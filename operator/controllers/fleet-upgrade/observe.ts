@@ -9,6 +9,8 @@ import {
 import { isQuarantined, type ReconcileContext } from '@sluice/runtime';
 import { type FleetMember, unfinishedUpgrades } from '../framework/fleet-permit.ts';
 import { releasesApps } from '../framework/fleet-selection.ts';
+import { checksErrors } from './error-check.ts';
+import { type ErrorRates, type Query, readErrorRates } from './error-rates.ts';
 
 export type Catalog = Pick<ImageCatalog, CatalogKey>;
 
@@ -20,16 +22,25 @@ export interface Observed {
   /** The applications of all namespaces or the resources of the catalog's kinds. */
   readonly resources: readonly FleetMember[];
   readonly catalog: Catalog;
+  readonly hasPrometheus?: boolean;
+  /** Read only during a soak time. */
+  readonly errorRates?: ErrorRates | undefined;
 }
 
-export function observe(ctx: ReconcileContext, upgrade: FleetUpgrade, catalog: Catalog): Observed {
+export async function observe(ctx: ReconcileContext, upgrade: FleetUpgrade, catalog: Catalog, query: Query | undefined): Promise<Observed> {
   const all: readonly FleetMember[] = releasesApps(upgrade)
     ? ctx.cache.list(AppDeployment, '')
     : catalogKindNames.flatMap((kind) => ctx.cache.list<FleetMember>(kinds[kind].resource, ''));
+  const resources = all.filter((one) => !isQuarantined(one) && one.metadata.deletionTimestamp === undefined);
+  const { soakStartTime, failure, completionTime } = upgrade.status ?? {};
+  const isSoaking = soakStartTime !== undefined && failure === undefined && completionTime === undefined;
+  const readsErrors = query !== undefined && isSoaking && checksErrors(upgrade);
   return {
     upgrade,
     others: unfinishedUpgrades(ctx).filter(({ metadata }) => metadata.name !== upgrade.metadata.name),
-    resources: all.filter((one) => !isQuarantined(one) && one.metadata.deletionTimestamp === undefined),
+    resources,
     catalog,
+    hasPrometheus: query !== undefined,
+    errorRates: readsErrors ? await readErrorRates(query, upgrade, resources, ctx.nowMs) : undefined,
   };
 }

@@ -21,7 +21,7 @@ const WAITING_MS = 15_000;
 const CLOSED_WINDOW_MS = 300_000;
 
 export function progressOf({ metadata, spec }: FleetUpgrade, model: Model, nowMs: number): Progress {
-  const { targets, rejection, failure, unhealthy, position, active } = model;
+  const { targets, rejection, failure, unhealthy, errors, position, active } = model;
   const waiting = (reason: string, message: string, requeueAfterMs = WAITING_MS): Progress => ({
     ready: { type: 'Ready', status: 'False', reason, message: truncateMessage(message) },
     requeueAfterMs,
@@ -30,7 +30,7 @@ export function progressOf({ metadata, spec }: FleetUpgrade, model: Model, nowMs
     const cause =
       failure.kind === 'AppDeployment'
         ? `failed in release ${spec.version}, so the upgraded applications return to their previous revisions`
-        : `was unhealthy on version ${spec.version} for ${spec.progressDeadlineSeconds} seconds`;
+        : `failed on version ${spec.version}`;
     return waiting(
       'Halted',
       `${failure.kind} ${failure.namespace}/${failure.name} ${cause}. Repair or exclude it, then run: kubectl annotate fup/${metadata.name} ${RESUME_ANNOTATION}=${Date.parse(failure.time) / 1_000} --overwrite\n${failure.message}`,
@@ -50,6 +50,7 @@ export function progressOf({ metadata, spec }: FleetUpgrade, model: Model, nowMs
     );
   }
   if (position.step === 'Soak') {
+    if (position.endMs <= nowMs) return waiting('WaitingForMetrics', `${wave} is held. ${errors.obstacle}`);
     const message = `${wave} is upgraded, and must stay healthy until ${rfc3339(position.endMs)}.`;
     return waiting('Soaking', message, Math.min(WAITING_MS, position.endMs - nowMs));
   }

@@ -15,10 +15,10 @@ export function statusOf(
   nowMs: number,
 ): FleetUpgradeStatus {
   const { estimatedCompletionTime: lastEstimate, ...before } = upgrade.status ?? {};
-  const { targets, rejection, failure, resume, isRunning, position, active } = model;
+  const { targets, rejection, failure, resume, errors, isRunning, position, active } = model;
   const { skipped, pending, upgrading, upgraded } = targets;
   const generation = upgrade.metadata.generation ?? 1;
-  const conditions = [accepted(rejection), ready];
+  const conditions = [accepted(rejection), ready].concat(errors.condition ?? []);
   const startTime = before.startTime ?? (isRunning ? rfc3339(nowMs) : undefined);
   const seconds = secondsPerResource(upgrade, targets, nowMs);
   const status: FleetUpgradeStatus = {
@@ -33,6 +33,7 @@ export function statusOf(
     ...(resume !== undefined && { observedResume: resume }),
     ...(startTime !== undefined && { startTime, wave: position.wave }),
     ...(startTime !== undefined && position.step === 'Soak' && { soakStartTime: rfc3339(position.startMs) }),
+    ...(errors.increasedTime !== undefined && { errorsIncreasedTime: errors.increasedTime }),
     ...(seconds !== undefined && { secondsPerResource: seconds }),
     ...(position.step === 'Complete' && { completionTime: rfc3339(nowMs) }),
   };

@@ -6,6 +6,7 @@ import { ApiServerModel, createModelCluster, type Stage, seededRandom, VirtualCl
 import { expect, onTestFinished } from 'vitest';
 import { appDeploymentController } from '../app-deployment/controller.ts';
 import { fleetUpgradeController } from '../fleet-upgrade/controller.ts';
+import type { Query } from '../fleet-upgrade/error-rates.ts';
 import { addNode } from './cluster/nodes.ts';
 import { ClusterSimulator } from './cluster/simulator.ts';
 import { catalog } from './scenarios/catalog.ts';
@@ -22,7 +23,7 @@ export function keyIn(path: string) {
 }
 
 /** Starts applications on version 1.0.0 that have opted in, unless their entry in `specs` changes that. */
-export async function fleetCluster(specs: Record<string, object>) {
+export async function fleetCluster(specs: Record<string, object>, measure?: Query) {
   const clock = new VirtualClock();
   const random = seededRandom(1);
   const model = new ApiServerModel({ clock, random, crds: definitions, namespaces: [] });
@@ -39,7 +40,7 @@ export async function fleetCluster(specs: Record<string, object>) {
   const poll = async (pod: Pod) => simulator.kubelets.drainReport(pod);
   const controllers = [
     appDeploymentController({ catalog, poll, fleetUpgrades: true }),
-    fleetUpgradeController({ catalog }),
+    fleetUpgradeController({ catalog, measure }),
   ];
   const start = () =>
     startInMemory(createModelCluster(model, { userAgent: 'operator' }), controllers, { clock, random });

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { AppDeployment } from '@sluice/api';
+import { AppDeployment, FleetUpgrade } from '@sluice/api';
 import { RESTART_AT_ANNOTATION, ROLLOUT_ACTION_ANNOTATION } from '@sluice/contract';
 import { ConfigMap, keyOf, Pod, ReplicaSet } from '@sluice/runtime';
 import { seededRandom } from '@sluice/runtime/testing';
@@ -300,6 +300,26 @@ describe('a halt undoes the release', () => {
     await clock.advance(180_000);
     expect(running()).toEqual({ a: '1.0.0', 'a/web': '1.0.0', b: '1.0.0', c: '1.0.0', new: '2.0.0' });
     expect([...new Set(started.filter((one) => one.startsWith('a')))]).toEqual(['a/web 1.0.0', 'a 1.0.0']);
+  });
+
+  test('the halt message has the last lines of a crashed pod, and a command that resumes', async () => {
+    const { client, clock, merge, release, podsOf, statusOf, started } = await fleetCluster({ a: {} });
+    await merge('2.0.0', broken);
+    await release('2.0.0', {}, 10_000);
+    const pod = podsOf('a').find(({ spec }) => spec?.containers[0]?.image === broken.image) as Pod;
+    expect(pod.spec?.containers[0]?.terminationMessagePolicy).toBe('FallbackToLogsOnError');
+    const lastState = { terminated: { exitCode: 1, message: 'starting\nDATABASE_URL is not set\n' } };
+    const state = { waiting: { reason: 'CrashLoopBackOff' } };
+    const containerStatuses = [{ name: 'app', ready: false, restartCount: 1, state, lastState }];
+    await client.mergePatch(Pod, keyOf(pod), { status: { containerStatuses } }, { subresource: 'status' });
+    await clock.advance(60_000);
+    const { message = '' } = statusOf('2.0.0')?.conditions?.find(({ reason }) => reason === 'Halted') ?? {};
+    expect(message).toContain('starting\nDATABASE_URL is not set');
+    const [, name = '', key = '', value] = /kubectl annotate fup\/(\S+) (\S+)=(\S+) --overwrite/.exec(message) ?? [];
+    started.length = 0;
+    await client.mergePatch(FleetUpgrade, { namespace: '', name }, { metadata: { annotations: { [key]: value } } });
+    await clock.advance(20_000);
+    expect(started).toEqual(['a broken']);
   });
 
   test('an owner who disables automatic rollback keeps the failed rollout', async () => {

@@ -60,7 +60,7 @@ export class Fleet {
       apiVersion: 'sluice.dev/v1alpha1',
       kind: 'FleetUpgrade',
       metadata: { name: UPGRADE.name },
-      spec: { namespaces: [namespace], soakSeconds: 10, maxConcurrent: 2, ...spec },
+      spec: { namespaces: [namespace], soakSeconds: 10, allowUncheckedErrors: true, maxConcurrent: 2, ...spec },
     } as FleetUpgrade);
     return during(screen, `upgrade to ${spec.version}`, (step) =>
       eventually('the FleetUpgrade completes or halts', patience, async () => {

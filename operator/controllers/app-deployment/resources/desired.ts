@@ -97,11 +97,15 @@ function sizedCurrent(
   // While other revisions have pods, a new pod must run for `minReadySeconds` before it receives traffic. Pods that are
   // replaced after the rollout have no such delay.
   const readinessDelaySeconds = others.some(({ live }) => live > 0) ? app.spec.minReadySeconds : 0;
+  // An existing revision keeps its template in this respect too.
+  const policy = replicaSet?.spec?.template?.spec?.containers[0]?.terminationMessagePolicy;
+  const keepsLastLines = replicaSet === undefined ? app.spec.upgrade !== undefined : policy === 'FallbackToLogsOnError';
   const isHidden = hidesNewPods(state);
   const template = podTemplate(app.metadata.name, hash, config.spec, image, {
     ...platform,
     readinessDelaySeconds,
     isHidden,
+    keepsLastLines,
   });
   const snapshots = Object.fromEntries(config.sources.map(({ source, snapshot }) => [source.metadata.name, snapshot]));
   const migrated = migrationRecords(app, all, beforePods);

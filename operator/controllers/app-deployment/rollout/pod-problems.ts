@@ -1,3 +1,4 @@
+import { parseDrainReport } from '@sluice/drain';
 import type { Pod } from '@sluice/runtime';
 
 type ContainerStatus = NonNullable<NonNullable<Pod['status']>['containerStatuses']>[number];
@@ -36,6 +37,17 @@ export function isCrashLooping({ status }: Pod, restartThreshold: number | undef
     anyLoops(status?.initContainerStatuses, restartThreshold ?? INIT_RESTARTS) ||
     anyLoops(status?.containerStatuses, restartThreshold ?? 0)
   );
+}
+
+const LOG_LINES = 5;
+const MAX_LOG_LENGTH = 400;
+
+/** Returns the end of a crashed container's log as further lines of a message, because a rollback deletes the pod. */
+export function lastLogLines({ status }: Pod): string {
+  const crashed = statusesOf(status).find(({ ready, lastState }) => !ready && lastState?.terminated?.message);
+  const log = crashed?.lastState?.terminated?.message?.trimEnd();
+  if (!log || parseDrainReport(log) !== undefined) return '';
+  return `\nLast lines of its log:\n${log.split('\n').slice(-LOG_LINES).join('\n').slice(-MAX_LOG_LENGTH)}\n`;
 }
 
 /** Like `podProblemOf`, but also reports normally transient states. Use it for a pod that has had enough time to start. */

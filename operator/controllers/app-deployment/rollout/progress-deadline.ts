@@ -6,7 +6,7 @@ import { truncateMessage } from '../../sanitize-text.ts';
 import type { Observed } from '../observe.ts';
 import { availableAtMs, isAvailable, isHidden as isPodHidden, podState, revisionOfPod } from '../pods.ts';
 import type { Revision } from '../revisions/revisions.ts';
-import { isCrashLooping, podProblemOf, whyUnavailable } from './pod-problems.ts';
+import { isCrashLooping, lastLogLines, podProblemOf, whyUnavailable } from './pod-problems.ts';
 import type { Failure } from './state.ts';
 
 interface ExpectedPods {
@@ -37,7 +37,7 @@ export function rolloutFailure(observed: Observed, current: Revision, pace: Expe
   const crashing = own.find(
     (pod) => podState(pod, pace.nowMs, observed.lostNodes) === 'live' && isCrashLooping(pod, threshold),
   );
-  if (crashing !== undefined) return { reason: 'PodsCrash', message: truncateMessage(`${podProblemOf(crashing)}`) };
+  if (crashing !== undefined) return { reason: 'PodsCrash', message: truncateMessage(`${podProblemOf(crashing)}${lastLogLines(crashing)}`) };
   const message = stalledWhy(observed, current, pace);
   return message === undefined ? undefined : { reason: 'ProgressDeadlineExceeded', message };
 }

@@ -39,7 +39,10 @@ export interface PlatformSettings {
   readonly podSecurityIds?: PodSecurityIds;
 }
 
-export type TemplateOptions = TrafficGates & PlatformSettings;
+export interface TemplateOptions extends TrafficGates, PlatformSettings {
+  /** Whether a crash of the app container leaves the end of its log in the pod's status, unless it has its own policy. */
+  readonly keepsLastLines?: boolean;
+}
 
 /** Returns a message that explains why the template is not supported, or undefined if it is. */
 export function templateRejection(
@@ -139,6 +142,7 @@ export function templateWithoutAgent(
   });
   const [app, ...others] = containersOf(spec);
   const probed = withReadinessDelay(withReadinessProbe(app, spec, defaults), readinessDelaySeconds);
+  const logPolicy = options.keepsLastLines === true ? { terminationMessagePolicy: 'FallbackToLogsOnError' } : {};
   return {
     metadata: {
       labels: { ...podLabelsOf(name, revision, spec), [ENDPOINT_LABEL]: 'true' },
@@ -151,7 +155,7 @@ export function templateWithoutAgent(
       ...(isHidden && { readinessGates: [...(user.readinessGates ?? []), { conditionType: SERVING_CONDITION }] }),
       securityContext: { ...defaults.podSecurity, ...user.securityContext },
       ...(user.initContainers && { initContainers: user.initContainers.map(withDefaults) }),
-      containers: [probed, ...others].map(withDefaults),
+      containers: [{ ...logPolicy, ...probed }, ...others].map(withDefaults),
     },
   };
 }
