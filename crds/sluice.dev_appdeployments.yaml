@@ -1243,6 +1243,56 @@ spec:
                 catchUp:
                   type: boolean
                   description: True if the application had no replicas while it waited, so that a completed FleetUpgrade still admits it.
+                history:
+                  type: array
+                  description: The last 20 rollouts, newest first.
+                  minItems: 0
+                  maxItems: 20
+                  x-kubernetes-list-type: atomic
+                  items:
+                    type: object
+                    description: A rollout.
+                    required:
+                      - version
+                      - startTime
+                      - cause
+                      - outcome
+                      - severedConnections
+                    properties:
+                      version:
+                        type: string
+                        description: Target version.
+                        minLength: 1
+                        maxLength: 63
+                      startTime:
+                        type: string
+                        description: Time at which it started.
+                        format: date-time
+                      cause:
+                        type: string
+                        description: What started it, such as a FleetUpgrade.
+                        minLength: 1
+                        maxLength: 300
+                      outcome:
+                        type: string
+                        description: How it ended.
+                        enum:
+                          - InProgress
+                          - Completed
+                          - Aborted
+                          - Superseded
+                          - Undone
+                      message:
+                        type: string
+                        description: Why it was aborted.
+                        minLength: 1
+                        maxLength: 1024
+                      severedConnections:
+                        type: integer
+                        description: Number of connections that it cut.
+                        minimum: 0
+                        maximum: 9007199254740991
+                        format: int64
                 fleetRelease:
                   type: object
                   description: Written only by release 1.0.0 of the operator.

@@ -3,7 +3,7 @@
 import { randomUUID } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
-import { type ImageCatalog, parseImageCatalog, type Workload, workloadResources } from '@sluice/api';
+import { FleetUpgrade, type ImageCatalog, parseImageCatalog, type Workload, workloadResources } from '@sluice/api';
 import { build, buildMetrics } from '@sluice/contract';
 import {
   type CacheReader,
@@ -26,6 +26,7 @@ import { registerInjectedDrainMetrics } from './controllers/injected-drain/metri
 import { controllers } from './controllers.ts';
 import { exitOf } from './exit.ts';
 import { type OperatorFlags, readFlags, UsageError } from './flags.ts';
+import { registerFleetMetrics } from './fleet-metrics.ts';
 import { registerNodeMetrics } from './node-metrics.ts';
 import operator from './package.json' with { type: 'json' };
 import { registerResourceMetrics } from './resource-metrics.ts';
@@ -47,6 +48,7 @@ async function main(args: readonly string[]): Promise<void> {
   const onReady: ManagerOptions['onReady'] = ({ cache, caches }) => {
     registerResourceMetrics(registry, () => allResources(cache));
     registerInjectedDrainMetrics(registry, () => drains.summarize(caches.get(INJECTED_DRAIN)?.list(Pod, '') ?? []));
+    if (nodes) registerFleetMetrics(registry, () => cache.list(FleetUpgrade, '').filter((one) => !isQuarantined(one)));
     // Only the AppDeployment controller watches nodes.
     if (nodes) registerNodeMetrics(registry, () => caches.get('appdeployment')?.list(Node, '') ?? []);
   };

@@ -120,11 +120,12 @@ test('no Secrets, wildcards or privilege escalation', () => {
   ).toEqual([]);
 });
 
-test('outside the watched namespaces, the operator may only read cluster-scoped resources and report on FleetUpgrades', () => {
+test('outside the watched namespaces, the operator may only read cluster-scoped resources and report on and prune FleetUpgrades', () => {
   expect([...clusterWide].sort()).toEqual([
     '/nodes get',
     '/nodes list',
     '/nodes watch',
+    'sluice.dev/fleetupgrades delete',
     'sluice.dev/fleetupgrades get',
     'sluice.dev/fleetupgrades list',
     'sluice.dev/fleetupgrades watch',

@@ -2,7 +2,7 @@ import { formatDuration } from '../plugin/duration.ts';
 import { hasProblem, type State } from '../status/assess.ts';
 import { type Finding, isProblem, withFlags } from '../status/finding.ts';
 import { details } from './details.ts';
-import { badge, type Tone } from './elements.ts';
+import { badge, facts, type Tone } from './elements.ts';
 import { type Content, type Html, html } from './html.ts';
 import type { Entry, Reading, Section } from './snapshot.ts';
 
@@ -117,13 +117,14 @@ function urgency({ assessment: { state } }: Entry): number {
 }
 
 function renderCard({ resource, assessment }: Entry, { clusterFlags, nowMs }: PageOptions): Html {
-  const { kind, namespace, name, state, findings } = assessment;
+  const { kind, namespace, name, version, state, findings } = assessment;
+  const { release, wave, upgraded, skipped } = assessment.details;
   const others = new Set(findings.slice(MAX_FINDINGS).map(({ reason }) => reason));
   return html`<article aria-label="${kind} ${namespace}/${name}">
-    <header><h3><span>${namespace}/</span>${name}</h3>${hasProblem(assessment) && html`<span class="muted">${kind}</span>`}${badge(tones[state], state)}</header>
+    <header><h3><span>${namespace && `${namespace}/`}</span>${name}</h3>${hasProblem(assessment) && html`<span class="muted">${kind}</span>`}${release && badge('idle', String(release))}${badge(tones[state], state)}</header>
     ${findings.slice(0, MAX_FINDINGS).map((finding) => renderFinding(withFlags(finding, clusterFlags)))}
     ${others.size > 0 && html`<p class="muted">Also reported: ${[...others].join(', ')}.</p>`}
-    ${details(resource, nowMs)}
+    ${resource === undefined ? facts({ Version: version, Wave: wave, Upgraded: upgraded, Skipped: skipped }) : details(resource, nowMs)}
   </article>`;
 }
 

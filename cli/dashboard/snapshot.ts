@@ -4,6 +4,7 @@ import { isForbidden } from '../inventory/optional-reads.ts';
 import { listResources, type SluiceResource } from '../inventory/resources.ts';
 import { messageOf } from '../plugin/errors.ts';
 import type { Assessment } from '../status/assess.ts';
+import { readUnfinishedUpgrades } from '../status/fleet-upgrade.ts';
 import type { Reader } from '../status/observe.ts';
 import { readAssessments } from '../status/read-assessments.ts';
 
@@ -14,12 +15,13 @@ const MIN_REUSE_MS = 1_000;
 const REUSE_FACTOR = 4;
 
 export interface Entry {
-  readonly resource: SluiceResource;
+  /** Undefined for a FleetUpgrade, whose card shows only its assessment. */
+  readonly resource?: SluiceResource;
   readonly assessment: Assessment;
 }
 
 export interface Section {
-  readonly kind: KindName;
+  readonly kind: KindName | 'FleetUpgrade';
   readonly entries: readonly Entry[];
   /** The API server's message if the user may not list this kind. */
   readonly forbidden?: string;
@@ -47,10 +49,13 @@ export async function readSnapshot(reader: Reader, namespace: string): Promise<S
   const all = lists.flatMap(({ resources }) => resources);
   const { items, notChecked } = await readAssessments({ client, clock }, { namespace }, all);
   const entries = all.flatMap((resource, index) => (items[index] ? { resource, assessment: items[index] } : []));
-  const sections = lists.map(({ resources: _, ...section }) => {
+  const sections: Section[] = lists.map(({ resources: _, ...section }) => {
     return { ...section, entries: entries.filter(({ resource }) => resource.kind === section.kind) };
   });
-  return { readAtMs: clock.now(), sections, notChecked };
+  const upgrades = await readUnfinishedUpgrades(client, namespace);
+  if (upgrades.items.length > 0)
+    sections.unshift({ kind: 'FleetUpgrade', entries: upgrades.items.map((assessment) => ({ assessment })) });
+  return { readAtMs: clock.now(), sections, notChecked: [...upgrades.notChecked, ...notChecked] };
 }
 
 function withShortTimeout(client: KubeClient): KubeClient {

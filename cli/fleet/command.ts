@@ -4,6 +4,7 @@ import type { Plugin } from '../plugin/plugin.ts';
 import type { Session } from '../plugin/session.ts';
 import { showView } from '../plugin/view.ts';
 import { type Assessment, hasProblem } from '../status/assess.ts';
+import { readUnfinishedUpgrades } from '../status/fleet-upgrade.ts';
 import { readAssessments } from '../status/read-assessments.ts';
 import { fleetTable } from './fleet-table.ts';
 import { addIdleCommand } from './idle-command.ts';
@@ -13,7 +14,7 @@ import { addReleaseCommand } from './release-command.ts';
 export function addFleetCommand({ program, action }: Plugin): void {
   const fleet = program
     .command('fleet')
-    .description('List Sluice resources with their versions and problems.')
+    .description('List Sluice resources with their versions and problems. With -A, include unfinished FleetUpgrades.')
     .addOption(allNamespacesOption())
     .option('--unhealthy', 'list only resources with problems')
     .addOption(watchOption())
@@ -30,7 +31,12 @@ function showFleet(session: Session, flags: ViewFlags & { readonly unhealthy?: b
   const scope = { namespace: allNamespaces ? '' : session.namespace, readsCertificates: true };
   let reported = '';
   return showView(session, flags, async () => {
-    const { items, notChecked } = await readAssessments(session, scope);
+    const parts = [
+      await readUnfinishedUpgrades(session.client, scope.namespace),
+      await readAssessments(session, scope),
+    ];
+    const items = parts.flatMap((part) => part.items);
+    const notChecked = parts.flatMap((part) => part.notChecked);
     const skipped = notChecked.join(', ');
     if (skipped !== '' && skipped !== reported) session.progress(`Not checked: ${skipped}`);
     reported = skipped;
@@ -43,6 +49,6 @@ function showFleet(session: Session, flags: ViewFlags & { readonly unhealthy?: b
 }
 
 /** Omits details such as sequence numbers, so that a watch prints only when a verdict changes. */
-function verdictOf({ kind, namespace, name, version, state, findings }: Assessment): Partial<Assessment> {
-  return { kind, namespace, name, version, state, findings };
+function verdictOf({ kind, namespace, name, version, state, details, findings }: Assessment): object {
+  return { kind, namespace, name, version, state, release: details.release, findings };
 }

@@ -11,7 +11,7 @@ import { showView } from '../plugin/view.ts';
 import { type CommandPlan, planAction, planPause, planRestart } from './command-plan.ts';
 import { executeCommand, listRevisions } from './execute.ts';
 import { followRollout } from './follow.ts';
-import { historyOf, historyTable } from './history.ts';
+import { historyOf, historyTable, rolloutsTable } from './history.ts';
 import { rolloutTree } from './rollout-tree.ts';
 import { requireUnshared } from './shared-config.ts';
 import { planUndo } from './undo-plan.ts';
@@ -99,7 +99,9 @@ function defineStatus({ action }: Plugin, command: Command): void {
 
 function defineHistory({ action }: Plugin, command: Command): void {
   command
-    .description('List the revisions that "rollout undo --to-revision" can restore. With -o, include their specs.')
+    .description(
+      'List the revisions that "rollout undo --to-revision" can restore, and the recent rollouts with their causes and outcomes. With -o, include the specs.',
+    )
     .addOption(watchOption())
     .addOption(outputOption())
     .action(
@@ -107,7 +109,8 @@ function defineHistory({ action }: Plugin, command: Command): void {
         showView(session, flags, async () => {
           const app = await getNamed(session, AppDeployment, argument);
           const items = historyOf(app, await listRevisions(session.client, app));
-          return { data: { items }, text: historyTable(items, session.clock.now()) };
+          const text = `${historyTable(items, session.clock.now())}\n\n${rolloutsTable(app)}`;
+          return { data: { items, rollouts: app.status?.history ?? [] }, text };
         }),
       ),
     );

@@ -49,3 +49,13 @@ export function historyTable(entries: readonly HistoryEntry[], nowMs: number): s
   });
   return formatTable(['REVISION', 'VERSION', 'STATE', 'READY', 'AGE', 'IMAGE'], rows);
 }
+
+/** Formats `status.history`, oldest first. */
+export function rolloutsTable({ status }: AppDeployment): string {
+  const rows = (status?.history ?? [])
+    .toReversed()
+    .map(({ startTime, version, cause, outcome, severedConnections, message }) => {
+      return [startTime, version, cause, outcome, String(severedConnections), message?.split('\n')[0]];
+    });
+  return formatTable(['STARTED', 'VERSION', 'CAUSE', 'OUTCOME', 'SEVERED', 'MESSAGE'], rows);
+}

@@ -16,7 +16,7 @@ import { podFindings } from './checks/pods.ts';
 import { riskFindings } from './checks/risks.ts';
 import { operatorOutage, stalenessFinding } from './checks/staleness.ts';
 import { isNew, startupReasons } from './checks/startup.ts';
-import { type Details, detailsOf, type PodSummary, summarizePod, versionOf } from './details.ts';
+import { type Details, detailsOf, type PodSummary, releaseStateOf, summarizePod, versionOf } from './details.ts';
 import { advice, type Finding, isProblem, notice, problem, withFlags } from './finding.ts';
 import type { Observed, Surroundings } from './observed.ts';
 
@@ -62,7 +62,7 @@ export function assess(input: Observed): Assessment {
     version: versionOf(resource),
     state: starting ? 'Starting' : stateOf(observed, explanation),
     findings: starting ? [startingNotice, ...findings.filter((finding) => !isProblem(finding))] : findings,
-    details: { readyPods: ready, ...detailsOf(resource) },
+    details: { readyPods: ready, release: releaseStateOf(resource), ...detailsOf(resource) },
     pods: pods.map((pod) => summarizePod(pod, resource)),
     warnings: latestWarnings(events.filter(({ involvedObject }) => involvedObject.uid === uid)),
   };

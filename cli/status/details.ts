@@ -30,6 +30,21 @@ function desiredVersion(resource: Exclude<SluiceResource, { kind: 'Backup' }>): 
   return spec.channel === undefined ? spec.version : (status?.selectedVersion ?? status?.version);
 }
 
+const releaseStates: Readonly<Record<string, string>> = {
+  WaitsForFleetUpgrade: 'waiting',
+  Behind: 'behind',
+  ReleaseUndone: 'halted',
+};
+
+/** Returns why a resource that has opted in to FleetUpgrades does not move, if there is a reason. */
+export function releaseStateOf(resource: SluiceResource): string | undefined {
+  if (resource.kind === 'Backup' || resource.spec.upgrade === undefined) return undefined;
+  const { spec, status } = resource;
+  if (spec.upgrade === 'Never') return 'pinned';
+  if (spec.replicas === 0) return 'suspended';
+  return releaseStates[status?.conditions?.find(({ type }) => type === 'UpToDate')?.reason ?? ''];
+}
+
 /** Revisions that differ only in their template or configuration have the same version, so their hashes are added. */
 function describeTraffic(
   revisions: readonly { hash: string; version: string; weight: number; serviceWeight?: number }[],

@@ -1,8 +1,10 @@
 /** The status of FleetUpgrades, which have neither a namespace nor pods. */
 import { conditionSeverity, FleetUpgrade, RESUME_ANNOTATION } from '@sluice/api';
 import type { KubeClient } from '@sluice/runtime';
+import { OptionalReads } from '../inventory/optional-reads.ts';
 import type { Assessment } from './assess.ts';
 import { advice, type Finding, isProblem, notice, problem } from './finding.ts';
+import type { Assessments } from './read-assessments.ts';
 
 /** Assesses the FleetUpgrade with this name, or all of them. Rejects if the named one does not exist. */
 export async function readFleetUpgrades(client: KubeClient, name: string | undefined): Promise<Assessment[]> {
@@ -10,6 +12,13 @@ export async function readFleetUpgrades(client: KubeClient, name: string | undef
   const upgrade = await client.get(FleetUpgrade, { namespace: '', name });
   if (upgrade === undefined) throw new Error(`FleetUpgrade ${name} not found`);
   return [assessFleetUpgrade(upgrade)];
+}
+
+/** Assesses the FleetUpgrades that have not completed. They concern all namespaces, and a user may be unable to read them. */
+export async function readUnfinishedUpgrades(client: KubeClient, namespace: string): Promise<Assessments> {
+  const reads = new OptionalReads();
+  const all = namespace === '' ? await reads.attempt('fleetupgrades', readFleetUpgrades(client, undefined)) : [];
+  return { items: all?.filter(({ state }) => state !== 'Ready') ?? [], notChecked: reads.failures };
 }
 
 export function assessFleetUpgrade(upgrade: FleetUpgrade): Assessment {
@@ -24,6 +33,7 @@ export function assessFleetUpgrade(upgrade: FleetUpgrade): Assessment {
     state: finding === undefined ? 'Ready' : finding.reason === 'NotReconciled' ? 'Unknown' : unfinished,
     findings: finding === undefined ? [] : [finding],
     details: {
+      errors: status?.conditions?.find(({ type }) => type === 'ErrorRateNormal')?.message,
       wave: status?.wave === undefined ? undefined : `${status.wave} of ${spec.waves.length}`,
       upgraded: status?.total === undefined ? undefined : `${status.upgraded ?? 0} of ${status.total}`,
       skipped: status?.skippedByReason?.map(({ reason, count }) => `${count} ${reason}`).join(', '),

@@ -1,4 +1,4 @@
-# Access to cluster-scoped resources. It is read-only, except for the status of FleetUpgrades.
+# Access to cluster-scoped resources. It is read-only, except for the status and the pruning of FleetUpgrades.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -14,7 +14,7 @@ rules:
     verbs: [get]
   - apiGroups: [sluice.dev]
     resources: [fleetupgrades]
-    verbs: [get, list, watch]
+    verbs: [get, list, watch, delete]
   - apiGroups: [sluice.dev]
     resources: [fleetupgrades/status]
     verbs: [patch]

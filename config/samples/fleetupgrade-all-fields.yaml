@@ -28,6 +28,8 @@ spec:
     - 100
   # How long the upgraded resources must stay healthy after each wave, 0 to 604800 seconds.
   soakSeconds: 600
+  # Whether a wave passes without a check of its 5xx responses in Prometheus. Use it for resources that are idle or export no metrics.
+  allowUncheckedErrors: false
   # Maximum number of resources that are upgraded at the same time, 1 to 100.
   maxConcurrent: 5
   # How long a resource may be unhealthy, during or after its upgrade, before the FleetUpgrade halts, 30 to 86400 seconds.

@@ -1,4 +1,17 @@
-import { choice, flag, foreign, object, optional, type Rule, stringMap, text, textLike } from './schema.ts';
+import {
+  choice,
+  flag,
+  foreign,
+  integer,
+  listOf,
+  object,
+  optional,
+  type Rule,
+  stringMap,
+  text,
+  textLike,
+  time,
+} from './schema.ts';
 import { maintenance } from './upgrade-policy.ts';
 
 // The spec names the version of an application, and a FleetUpgrade decides when that version is rolled out.
@@ -36,6 +49,8 @@ export const appUpgradeRule: Rule = {
   message: 'maintenance requires upgrade: a change to version is applied immediately',
 };
 
+export const MAX_HISTORY = 20;
+
 export const appReleaseStatus = {
   selectedVersion: optional(
     text('Version that the application runs or rolls out. It differs from spec.version while that is held.', {
@@ -62,6 +77,20 @@ export const appReleaseStatus = {
   ),
   catchUp: optional(
     flag('True if the application had no replicas while it waited, so that a completed FleetUpgrade still admits it.'),
+  ),
+  history: optional(
+    listOf(
+      object('A rollout.', {
+        version: text('Target version.', { max: 63 }),
+        startTime: time('Time at which it started.'),
+        cause: text('What started it, such as a FleetUpgrade.', { max: 300 }),
+        outcome: choice('How it ended.', ['InProgress', 'Completed', 'Aborted', 'Superseded', 'Undone']),
+        message: optional(text('Why it was aborted.', { max: 1024 })),
+        severedConnections: integer('Number of connections that it cut.', { min: 0, max: Number.MAX_SAFE_INTEGER }),
+      }),
+      `The last ${MAX_HISTORY} rollouts, newest first.`,
+      { max: MAX_HISTORY },
+    ),
   ),
   // CRDs are upgraded first. If they pruned this field, the operator that still runs would downgrade the applications.
   fleetRelease: optional(foreign<object>('Written only by release 1.0.0 of the operator.')),

@@ -141,7 +141,9 @@ const spec = object(
       { default: false },
     ),
     allowUncheckedErrors: optional(
-      flag('Whether a wave passes without a check of its 5xx responses in Prometheus. Use it for resources that are idle or export no metrics.'),
+      flag(
+        'Whether a wave passes without a check of its 5xx responses in Prometheus. Use it for resources that are idle or export no metrics.',
+      ),
     ),
     paused: flag('Stops starting upgrades. Upgrades in progress continue.', { default: false }),
   },
@@ -224,7 +226,9 @@ const status = object('Most recently observed progress of the FleetUpgrade.', {
   observedResume: optional(text(`Last handled value of the ${RESUME_ANNOTATION} annotation.`, { min: 0, max: 1024 })),
   startTime: optional(time('Time at which the first wave started.')),
   soakStartTime: optional(time('Time at which the current wave was fully upgraded.')),
-  errorsIncreasedTime: optional(time('Time since which the new version has had more errors. A minute later, the upgrade halts.')),
+  errorsIncreasedTime: optional(
+    time('Time since which the new version has had more errors. A minute later, the upgrade halts.'),
+  ),
   secondsPerResource: count('Moving average of the time that the upgrade of one resource takes.'),
   estimatedCompletionTime: optional(
     time('Earliest expected completion. Unset until one resource has been upgraded, and while paused or halted.'),

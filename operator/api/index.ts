@@ -1,7 +1,7 @@
 export { type Activity, IDLE_AFTER_DAYS, inactiveSinceMs } from './activity.ts';
 export * from './app-deployment.ts';
 export type { Gate, GateStatus } from './app-deployment-gates.ts';
-export { isWaiting, repositoryOf, selectedVersionOf } from './app-deployment-release.ts';
+export { isWaiting, MAX_HISTORY, repositoryOf, selectedVersionOf } from './app-deployment-release.ts';
 export * from './backup.ts';
 export { cloudBackupSecretKeys } from './backup-cloud-targets.ts';
 export { isSameLocation, objectStoreUrl } from './backup-location.ts';

@@ -307,6 +307,10 @@ spec:
                   description: "Whether to upgrade resources that are already unhealthy. Use it to replace a version that made them fail.
                     Default: false."
                   default: false
+                allowUncheckedErrors:
+                  type: boolean
+                  description: Whether a wave passes without a check of its 5xx responses in Prometheus. Use it for resources that are
+                    idle or export no metrics.
                 paused:
                   type: boolean
                   description: "Stops starting upgrades. Upgrades in progress continue. Default: false."
@@ -533,7 +537,7 @@ spec:
                       maxLength: 253
                     message:
                       type: string
-                      description: The condition that the resource reported.
+                      description: The condition that the resource reported, or its errors.
                       minLength: 1
                       maxLength: 1024
                     time:
@@ -552,6 +556,10 @@ spec:
                 soakStartTime:
                   type: string
                   description: Time at which the current wave was fully upgraded.
+                  format: date-time
+                errorsIncreasedTime:
+                  type: string
+                  description: Time since which the new version has had more errors. A minute later, the upgrade halts.
                   format: date-time
                 secondsPerResource:
                   type: integer

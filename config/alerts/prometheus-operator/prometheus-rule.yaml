@@ -265,6 +265,16 @@ spec:
             description: "AppDeployment {{ $labels.namespace }}/{{ $labels.name }}: The requested version is not rolled out, because its pods failed or were rejected, or the rollout was aborted. Run: kubectl sluice status AppDeployment/{{ $labels.name }} -n {{ $labels.namespace }}"
             runbook_url: docs/operations/runbooks.md#sluicerolloutstalled
             dashboard_url: /d/sluice-app-deployment?var-namespace={{ $labels.namespace }}&var-name={{ $labels.name }}{{ with $labels.cluster }}&var-cluster={{ urlquery . }}{{ end }}
+        - alert: SluiceFleetUpgradeHalted
+          expr: max by (cluster, name) (sluice_fleet_upgrade_info{reason="Halted"}) == 1
+          labels:
+            severity: warning
+            priority: P2
+          annotations:
+            summary: A release has halted.
+            description: "FleetUpgrade {{ $labels.name }}: An upgraded resource failed, or its errors increased. Applications return to their previous revisions, while order books and counters keep the new version. Run: kubectl sluice status fup/{{ $labels.name }}"
+            runbook_url: docs/operations/runbooks.md#sluicefleetupgradehalted
+            dashboard_url: /d/sluice-fleet{{ with $labels.cluster }}?var-cluster={{ urlquery . }}{{ end }}
         - alert: SluiceConnectionsSevered
           expr: max by (cluster, namespace, name) (label_replace(sluice_app_last_rollout_connections{outcome=~"severed.*"} > 0 and changes(sluice_app_last_rollout_connections{outcome=~"severed.*"}[30m]) > 0, "namespace", "$1", "exported_namespace", "(.+)"))
           labels:

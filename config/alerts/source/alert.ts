@@ -29,7 +29,7 @@ export interface Alert {
   readonly name: `Sluice${string}`;
   readonly priority: Priority;
   /** What the alert is about. `Resource` means any kind, in which case `expr` must return the `kind` label. */
-  readonly subject: KindName | 'Resource' | 'Node' | 'Operator';
+  readonly subject: KindName | 'Resource' | 'FleetUpgrade' | 'Node' | 'Operator';
   /** The label that identifies the affected part of the resource. */
   readonly part?: 'pod' | 'counter';
   readonly summary: string;

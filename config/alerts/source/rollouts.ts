@@ -1,3 +1,4 @@
+import { fleetMetrics } from '../../../operator/fleet-metrics.ts';
 import { resourceMetrics } from '../../../operator/resource-metrics.ts';
 import type { Alert } from './alert.ts';
 import { acrossOperators, condition, select } from './expressions.ts';
@@ -23,6 +24,30 @@ export const rolloutAlerts: readonly Alert[] = [
           id: 'retry',
           text: 'If the rollout was aborted for a cause that you have fixed, retry it',
           command: sluice('rollout retry "$NAME"'),
+        },
+      ],
+    },
+  },
+  {
+    name: 'SluiceFleetUpgradeHalted',
+    priority: 'P2',
+    subject: 'FleetUpgrade',
+    summary: 'A release has halted.',
+    expr: `max by (cluster, name) (${select(fleetMetrics.info, { reason: '="Halted"' })}) == 1`,
+    runbook: {
+      symptom:
+        'An upgraded resource failed, or its errors increased. Applications return to their previous revisions, while order books and counters keep the new version.',
+      diagnosis: [{ id: 'status', text: 'Show the cause', command: 'kubectl sluice status "fup/$NAME"' }],
+      remedy: [
+        {
+          id: 'delete',
+          text: 'If the version is at fault, delete the FleetUpgrade, and [release another](fleet-upgrades.md#failed-releases)',
+          command: 'kubectl delete fleetupgrade "$NAME"',
+        },
+        {
+          id: 'resume',
+          text: 'Otherwise repair the resource or list it in `spec.exclude`, and resume',
+          command: 'kubectl annotate fleetupgrade "$NAME" sluice.dev/resume="$(date +%s)" --overwrite',
         },
       ],
     },

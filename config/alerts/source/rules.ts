@@ -21,7 +21,12 @@ export interface RuleGroup {
   readonly rules: readonly (RecordingRule | AlertingRule)[];
 }
 
-export const subjectDashboards = { ...kindDashboards, Node: fleetDashboard, Operator: operatorDashboard };
+export const subjectDashboards = {
+  ...kindDashboards,
+  FleetUpgrade: fleetDashboard,
+  Node: fleetDashboard,
+  Operator: operatorDashboard,
+};
 const kinds = kindNames.toSorted();
 
 /** Returns the groups of a Prometheus rule file. Links are relative to Grafana and to the repository. */
@@ -62,6 +67,7 @@ function description({ subject, part, runbook }: Alert): string {
     .replaceAll(/\$([A-Z]+)/g, (_, variable: string) => label(variable.toLowerCase()));
   const text = `${runbook.symptom} Run: ${command}`;
   if (subject === 'Operator') return text;
+  if (subject === 'FleetUpgrade') return `FleetUpgrade ${label('name')}: ${text}`;
   if (subject === 'Node') return `Node ${label('node')}: ${text}`;
   return `${kind} ${label('namespace')}/${label('name')}${part === undefined ? '' : `, ${part} ${label(part)}`}: ${text}`;
 }
@@ -69,7 +75,8 @@ function description({ subject, part, runbook }: Alert): string {
 function dashboardUrl({ subject }: Alert): string {
   const cluster = (separator: string): string =>
     `{{ with $labels.cluster }}${separator}var-cluster={{ urlquery . }}{{ end }}`;
-  if (subject === 'Node' || subject === 'Operator') return `/d/${subjectDashboards[subject].uid}${cluster('?')}`;
+  if (subject === 'FleetUpgrade' || subject === 'Node' || subject === 'Operator')
+    return `/d/${subjectDashboards[subject].uid}${cluster('?')}`;
   const uid =
     subject === 'Resource'
       ? kinds.map((kind) => `{{ if eq $labels.kind "${kind}" }}${subjectDashboards[kind].uid}{{ end }}`).join('')

@@ -11,7 +11,7 @@ type Unit = 'short' | 's' | 'bytes' | 'Bps' | 'ops' | 'percentunit';
 export type Format = Unit | 'count' | 'price' | 'problems' | 'flag' | 'readiness';
 
 /** What must exist for a panel to have data: a book with `spec.publish`, orders and trades, a trade history, uptime probes, or a failure. */
-export type Need = 'publishing' | 'trading' | 'history' | 'probes' | 'incident';
+export type Need = 'publishing' | 'trading' | 'history' | 'probes' | 'release' | 'incident';
 
 interface Series {
   readonly query: Query;

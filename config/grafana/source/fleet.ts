@@ -1,16 +1,24 @@
+import { fleetMetrics } from '../../../operator/fleet-metrics.ts';
 import { nodeMetrics } from '../../../operator/node-metrics.ts';
 import { resourceMetrics } from '../../../operator/resource-metrics.ts';
 import { allAnnotations } from './annotations.ts';
-import { type DashboardDefinition, number } from './dashboard.ts';
+import { type DashboardDefinition, lines, needing, number } from './dashboard.ts';
 import { operatorLeaderPanel } from './operator.ts';
 import { dataRow, NAMESPACE_UID, notReady, problemsRow, summaryPanels, usageRow } from './overview-rows.ts';
 import { resourceValues } from './parts.ts';
 import { promql, queriesOf, state } from './promql.ts';
 import { labeledSeries } from './sources.ts';
 
-const { info, replicas, readyReplicas } = resourceMetrics;
+const { condition, info, replicas, readyReplicas, versionReplicas } = resourceMetrics;
 const by = ['cluster', 'namespace'] as const;
-const reachable = queriesOf(labeledSeries).value(nodeMetrics.reachable, 'max', { by: ['cluster', 'node'] });
+const { value } = queriesOf(labeledSeries);
+const upgrades = value(fleetMetrics.info, 'max', { by: ['name', 'version', 'reason'] });
+const progress = (of: string) => value(fleetMetrics.resources, 'max', { by: ['name'], where: { state: `="${of}"` } });
+const upToDate = state(condition, 'max', {
+  by: [...by, 'name'],
+  where: { kind: '="AppDeployment"', type: '="UpToDate"' },
+});
+const reachable = value(nodeMetrics.reachable, 'max', { by: ['cluster', 'node'] });
 
 export const fleetDashboard: DashboardDefinition = {
   uid: 'sluice-fleet',
@@ -29,6 +37,31 @@ export const fleetDashboard: DashboardDefinition = {
       ],
     },
     problemsRow,
+    {
+      title: 'Releases',
+      panels: [
+        ...needing(
+          'release',
+          {
+            kind: 'table',
+            title: 'FleetUpgrades',
+            description: 'FleetUpgrades with the reason of their Ready condition, and their resources or customers.',
+            labels: { name: 'Name', version: 'Version', reason: 'Status' },
+            series: [
+              { query: promql`${upgrades} * on (name) group_left ${progress('upgraded')}`, legend: 'Upgraded' },
+              { query: promql`${upgrades} * on (name) group_left ${progress('remaining')}`, legend: 'Remaining' },
+              { query: promql`${upgrades} * on (name) group_left ${progress('skipped')}`, legend: 'Skipped' },
+            ],
+          },
+          lines('Waiting applications', 'Applications that hold the version in their spec.', 'count', [
+            { query: promql`sum (1 - ${upToDate})`, legend: 'Waiting, behind or pinned' },
+          ]),
+        ),
+        lines('Application versions', 'Ready pods of all applications, by version.', 'count', [
+          { query: state(versionReplicas, 'sum', { by: ['version'] }), legend: '{{version}}' },
+        ]),
+      ],
+    },
     {
       title: 'Inventory',
       panels: [

@@ -3,6 +3,7 @@ import type { MetricDefinition, MetricDefinitions } from '@sluice/runtime/teleme
 import { sampleAppMetrics } from '../../../config/grafana/source/sample-app-metrics.ts';
 import { authMetrics, certificateMetrics, serviceMetrics } from '../../../libraries/kit/metrics.ts';
 import { injectedDrainMetrics } from '../../../operator/controllers/injected-drain/metrics.ts';
+import { fleetMetrics } from '../../../operator/fleet-metrics.ts';
 import { nodeMetrics } from '../../../operator/node-metrics.ts';
 import { resourceMetrics } from '../../../operator/resource-metrics.ts';
 import { controllerMetrics } from '../../../operator/runtime/controller/metrics.ts';
@@ -41,6 +42,11 @@ const sections: readonly Section[] = [
     about:
       'For [workloads with an injected drain agent](../app-deployment/drain-injection.md). Only the leader counts connections.',
     metrics: all(injectedDrainMetrics),
+  },
+  {
+    title: 'Operator: fleet upgrades',
+    about: 'Exported unless `--watch-namespaces` is set.',
+    metrics: all(fleetMetrics),
   },
   { title: 'Operator: nodes', about: 'Exported unless `--watch-namespaces` is set.', metrics: all(nodeMetrics) },
   {

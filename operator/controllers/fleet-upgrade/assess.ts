@@ -72,7 +72,12 @@ export function resumeOf({ metadata, status }: FleetUpgrade): string | undefined
 }
 
 /** Finds a resource with too many errors, one whose rollout has failed, or one that has been unhealthy on the new version for the whole progress deadline. */
-function findFailure({ spec }: FleetUpgrade, { upgrading, upgraded }: Targets, { culprit, obstacle = '' }: ErrorCheck, nowMs: number): Failure | undefined {
+function findFailure(
+  { spec }: FleetUpgrade,
+  { upgrading, upgraded }: Targets,
+  { culprit, obstacle = '' }: ErrorCheck,
+  nowMs: number,
+): Failure | undefined {
   if (culprit !== undefined) return { ...referenceTo(culprit), message: obstacle, time: rfc3339(nowMs) };
   const limitMs = nowMs - spec.progressDeadlineSeconds * 1_000;
   for (const { resource, entry, health } of [...upgrading, ...upgraded]) {

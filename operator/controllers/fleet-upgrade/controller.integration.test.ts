@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { FleetUpgrade, SequenceCounter } from '@sluice/api';
 import {
+  connectKubeconfig,
   Event,
   type KubeClient,
   type KubeObject,
@@ -11,6 +12,7 @@ import {
 } from '@sluice/runtime';
 import { afterAll, beforeAll, expect, inject, onTestFinished, test, vi } from 'vitest';
 import { sequenceCounterController } from '../sequence-counter/controller.ts';
+import { operatorAccount } from '../testing/access/operator-account.ts';
 import { restrictToNames } from '../testing/restrict-to-namespaces.ts';
 import { type RunningController, startController } from '../testing/start-controller.ts';
 import { fleetUpgradeController } from './controller.ts';
@@ -85,6 +87,23 @@ test('a new counter avoids the version of a FleetUpgrade that halted and was del
   await expect
     .poll(() => statusOf(second))
     .toMatchObject({ selectedVersion: '1.0.0', haltedVersions: [{ version: '1.1.0' }] });
+});
+
+test('the operator may delete a FleetUpgrade only once it has completed', async () => {
+  const account = await operatorAccount(inject('kubeconfig'));
+  const operator = await connectKubeconfig({ path: account.kubeconfig });
+  onTestFinished(() => {
+    operator.close();
+    account.close();
+  });
+  // The controller of this file does not reconcile this name.
+  const key = await create(FleetUpgrade, `pruned-${namespace}`, { ...pace, version: '1.1.0' });
+  const preconditions = { uid: (await client.get(FleetUpgrade, key))?.metadata.uid ?? '' };
+  await expect(operator.client.delete(FleetUpgrade, key, { preconditions })).rejects.toThrow('has not completed');
+  const status = { completionTime: '2026-12-01T00:00:00Z' };
+  await client.mergePatch(FleetUpgrade, key, { status }, { subresource: 'status' });
+  await operator.client.delete(FleetUpgrade, key, { preconditions });
+  expect(await client.get(FleetUpgrade, key)).toBeUndefined();
 });
 
 test('the image and the applications of a FleetUpgrade may not change', async () => {

@@ -47,7 +47,10 @@ export function checkErrors({ upgrade, hasPrometheus, errorRates }: Observed, no
   const shown = proven ?? increased[0];
   if (shown !== undefined) {
     const message = describeIncrease(shown);
-    const held: ErrorCheck = { obstacle: message, condition: { type, status: 'False', reason: 'ErrorsIncreased', message } };
+    const held: ErrorCheck = {
+      obstacle: message,
+      condition: { type, status: 'False', reason: 'ErrorsIncreased', message },
+    };
     if (proven === undefined) return held;
     const increasedTime = status?.errorsIncreasedTime ?? rfc3339(nowMs);
     const hasLasted = nowMs >= Date.parse(increasedTime) + PERSISTENCE_MS;
@@ -60,7 +63,8 @@ export function checkErrors({ upgrade, hasPrometheus, errorRates }: Observed, no
   const quiet = errorRates.filter(({ upgraded }) => upgraded.requests < MIN_REQUESTS);
   // A worker has no requests on any version, and is no obstacle if another application has some.
   const missing = quiet.find((one) => baselineOf(one).requests >= MIN_REQUESTS || quiet.length === errorRates.length);
-  if (missing !== undefined) return noData(`${REQUEST_RATE_RECORD} shows too few requests to ${describe(missing.worst)}.`);
+  if (missing !== undefined)
+    return noData(`${REQUEST_RATE_RECORD} shows too few requests to ${describe(missing.worst)}.`);
   const message = 'The share of 5xx responses has not increased with the new version.';
   return { condition: { type, status: 'True', reason: 'NoIncrease', message } };
 }

@@ -6,7 +6,10 @@ import { isApp, selectionOf } from '../framework/fleet-selection.ts';
 import { isAdmittedBy, isBook, isStandby, memberStateOf } from './member-state.ts';
 
 /** Resolves to the value of a query about one namespace, or to the reason why there is none. */
-export type Query = (namespace: string, query: string) => Promise<{ readonly number: number } | { readonly why: string }>;
+export type Query = (
+  namespace: string,
+  query: string,
+) => Promise<{ readonly number: number } | { readonly why: string }>;
 
 /** Numbers of requests in the window of the recording rules. */
 export interface Traffic {

@@ -1,13 +1,6 @@
-import {
-  AppDeployment,
-  type CatalogKey,
-  catalogKindNames,
-  type FleetUpgrade,
-  type ImageCatalog,
-  kinds,
-} from '@sluice/api';
+import { AppDeployment, type CatalogKey, catalogKindNames, FleetUpgrade, type ImageCatalog, kinds } from '@sluice/api';
 import { isQuarantined, type ReconcileContext } from '@sluice/runtime';
-import { type FleetMember, unfinishedUpgrades } from '../framework/fleet-permit.ts';
+import type { FleetMember } from '../framework/fleet-permit.ts';
 import { releasesApps } from '../framework/fleet-selection.ts';
 import { checksErrors } from './error-check.ts';
 import { type ErrorRates, type Query, readErrorRates } from './error-rates.ts';
@@ -19,6 +12,7 @@ export interface Observed {
   readonly upgrade: FleetUpgrade;
   /** The other FleetUpgrades that have not completed. */
   readonly others: readonly FleetUpgrade[];
+  readonly completed?: readonly FleetUpgrade[];
   /** The applications of all namespaces or the resources of the catalog's kinds. */
   readonly resources: readonly FleetMember[];
   readonly catalog: Catalog;
@@ -27,17 +21,26 @@ export interface Observed {
   readonly errorRates?: ErrorRates | undefined;
 }
 
-export async function observe(ctx: ReconcileContext, upgrade: FleetUpgrade, catalog: Catalog, query: Query | undefined): Promise<Observed> {
+export async function observe(
+  ctx: ReconcileContext,
+  upgrade: FleetUpgrade,
+  catalog: Catalog,
+  query: Query | undefined,
+): Promise<Observed> {
   const all: readonly FleetMember[] = releasesApps(upgrade)
     ? ctx.cache.list(AppDeployment, '')
     : catalogKindNames.flatMap((kind) => ctx.cache.list<FleetMember>(kinds[kind].resource, ''));
   const resources = all.filter((one) => !isQuarantined(one) && one.metadata.deletionTimestamp === undefined);
+  const others = ctx.cache
+    .list(FleetUpgrade, '')
+    .filter((one) => !isQuarantined(one) && one.metadata.name !== upgrade.metadata.name);
   const { soakStartTime, failure, completionTime } = upgrade.status ?? {};
   const isSoaking = soakStartTime !== undefined && failure === undefined && completionTime === undefined;
   const readsErrors = query !== undefined && isSoaking && checksErrors(upgrade);
   return {
     upgrade,
-    others: unfinishedUpgrades(ctx).filter(({ metadata }) => metadata.name !== upgrade.metadata.name),
+    others: others.filter(({ status }) => status?.completionTime === undefined),
+    completed: others.filter(({ status }) => status?.completionTime !== undefined),
     resources,
     catalog,
     hasPrometheus: query !== undefined,

@@ -208,6 +208,20 @@ describe('the health gate', () => {
   });
 });
 
+test('a completed upgrade prunes those beyond the latest ten of its kinds', () => {
+  const completed = Array.from({ length: 13 }, (_, index) => ({
+    ...upgradeOf(index === 0 ? { kinds: ['OrderBook'] } : {}, `done-${index}`),
+    status: { completionTime: rfc3339(START_MS - (20 - index) * 1_000) },
+  }));
+  const resources = [resource('a', {}, { version: '1.1.0', selectedVersion: '1.1.0' })];
+  const catalog = { orderBook: images, sequenceCounter: images };
+  const { after } = plan(
+    { upgrade: upgradeOf({ soakSeconds: 0 }), others: [], completed, resources, catalog },
+    START_MS,
+  );
+  expect(after.map(({ metadata }) => metadata.name)).toEqual(['done-3', 'done-2', 'done-1']);
+});
+
 test('a pause starts nothing, and withdraws the permits that were not used', () => {
   const { upgrade, reconcile, report } = fleet(books(2), { waves: [100] });
   reconcile();

@@ -7,15 +7,20 @@ import type { KindPlan } from '../framework/reconcile-kind.ts';
 import { assess, resumeOf } from './assess.ts';
 import type { Observed } from './observe.ts';
 import { progressOf } from './progress.ts';
+import { expiredUpgrades } from './prune.ts';
 import { completedStatus, statusOf } from './status.ts';
 
 const noChildren = { before: [], apply: [], delete: [], after: [] } as const;
 
 /**
- * Computes the plan for a FleetUpgrade, without side effects. The status is its only write. That write is a
- * compare-and-swap, so neither a stale cache nor a former leader can exceed the limits or undo a halt.
+ * Computes the plan for a FleetUpgrade, without side effects. The status is written with a compare-and-swap, so neither
+ * a stale cache nor a former leader can exceed the limits or undo a halt. Its effects are the FleetUpgrades to delete.
  */
-export function plan(observed: Observed, nowMs: number, rejection?: Rejection): KindPlan<FleetUpgradeStatus, never> {
+export function plan(
+  observed: Observed,
+  nowMs: number,
+  rejection?: Rejection,
+): KindPlan<FleetUpgradeStatus, FleetUpgrade> {
   const upgrade = restartedIfResumed(observed.upgrade);
   if (upgrade.status?.completionTime !== undefined)
     return { ...noChildren, status: completedStatus(upgrade), events: [] };
@@ -31,6 +36,7 @@ export function plan(observed: Observed, nowMs: number, rejection?: Rejection): 
   return {
     ...noChildren,
     status,
+    after: status.completionTime === undefined ? [] : expiredUpgrades({ ...upgrade, status }, observed),
     events: withConditionWarnings(milestones(upgrade, status), change),
     ...(requeueAfterMs !== undefined && { requeueAfterMs }),
   };

@@ -112,10 +112,6 @@ export function isLater(version: string, than: string): boolean {
   return valid(version) !== null && valid(than) !== null && gt(version, than);
 }
 
-export function unfinishedUpgrades({ cache }: ReconcileContext): FleetUpgrade[] {
-  return cache.list(FleetUpgrade, '').filter((one) => !isQuarantined(one) && one.status?.completionTime === undefined);
-}
-
 /** After an edit, permits are suspended until the FleetUpgrade controller has checked them against the new spec. */
 function isRunning(upgrade: FleetUpgrade): boolean {
   if (isQuarantined(upgrade)) return false;

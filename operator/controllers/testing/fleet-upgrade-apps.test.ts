@@ -322,6 +322,20 @@ describe('a halt undoes the release', () => {
     expect(started).toEqual(['a broken']);
   });
 
+  test('the history names each release with its time, outcome and severed connections', async () => {
+    const { merge, edit, release, app } = await fleetCluster({ a: {}, 'a/web': {} });
+    await merge('2.0.0');
+    await edit('a/web', { spec: broken }, 0);
+    await release('2.0.0');
+    const common = { startTime: expect.any(String), severedConnections: 0 };
+    expect(app('a').status?.history).toEqual([
+      { ...common, version: '1.0.0', cause: 'Halt of FleetUpgrade to-2.0.0', outcome: 'Completed' },
+      { ...common, version: '2.0.0', cause: 'FleetUpgrade to-2.0.0', outcome: 'Undone' },
+      { ...common, version: '1.0.0', cause: 'Spec or command', outcome: 'Completed' },
+    ]);
+    expect(app('a/web').status?.history?.[1]).toMatchObject({ outcome: 'Aborted', message: expect.any(String) });
+  });
+
   test('an owner who disables automatic rollback keeps the failed rollout', async () => {
     const { merge, release, running } = await fleetCluster({ a: { rollback: { automatic: false } }, b: {} });
     await merge('2.0.0', broken);

@@ -7,7 +7,11 @@ import { fleetCluster } from './fleet-cluster.ts';
 type Behavior = (customer: string, version: string, name: string) => { rate?: number; failing?: number } | 'down';
 
 /** Releases version 2.0.0 in two waves, the first of which is customer a. */
-async function releaseWith(behavior: Behavior, spec: object = {}, customers: Record<string, object> = { a: {}, b: {} }) {
+async function releaseWith(
+  behavior: Behavior,
+  spec: object = {},
+  customers: Record<string, object> = { a: {}, b: {} },
+) {
   const query: Query = async (namespace, text) => {
     const name = / name="(\w+)"/.exec(text)?.[1] ?? '';
     const version = text.includes('@') ? 'before' : (cluster.app(`${namespace}/${name}`).status?.version ?? '');
@@ -19,7 +23,8 @@ async function releaseWith(behavior: Behavior, spec: object = {}, customers: Rec
   const cluster = await fleetCluster(customers, query);
   await cluster.merge('2.0.0');
   await cluster.release('2.0.0', { waves: [1, 100], ...spec }, 420_000);
-  const state = () => Object.fromEntries(cluster.statusOf('2.0.0')?.conditions?.map((one) => [one.type, one.reason]) ?? []);
+  const state = () =>
+    Object.fromEntries(cluster.statusOf('2.0.0')?.conditions?.map((one) => [one.type, one.reason]) ?? []);
   return { ...cluster, state };
 }
 
@@ -44,10 +49,23 @@ test.for<[string, Behavior, string, Record<string, object>?]>([
     withWeb,
   ],
   ['nothing fails', () => ({}), 'Complete'],
-  ['one application has no requests on any version', (_, __, name) => ({ rate: name === 'web' ? 0 : 10 }), 'Complete', withWeb],
+  [
+    'one application has no requests on any version',
+    (_, __, name) => ({ rate: name === 'web' ? 0 : 10 }),
+    'Complete',
+    withWeb,
+  ],
   ['both versions have the same errors', () => ({ failing: 0.2 }), 'Complete'],
-  ['an outage begins, and nobody is left to compare with', (_, version) => ({ failing: version === 'before' ? 0 : 0.2 }), 'WaitingForMetrics'],
-  ['the first customer always had errors', (customer) => ({ failing: customer === 'a' ? 0.2 : 0 }), 'WaitingForMetrics'],
+  [
+    'an outage begins, and nobody is left to compare with',
+    (_, version) => ({ failing: version === 'before' ? 0 : 0.2 }),
+    'WaitingForMetrics',
+  ],
+  [
+    'the first customer always had errors',
+    (customer) => ({ failing: customer === 'a' ? 0.2 : 0 }),
+    'WaitingForMetrics',
+  ],
   ['a few requests fail', (...args) => ({ ...(faultyVersion(...args) as object), rate: 0.05 }), 'WaitingForMetrics'],
   ['the new version exports no metrics', (_, version) => ({ rate: version === '2.0.0' ? 0 : 10 }), 'WaitingForMetrics'],
   ['the recording rules are missing', () => ({ rate: 0 }), 'WaitingForMetrics'],

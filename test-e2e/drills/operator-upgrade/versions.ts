@@ -13,7 +13,13 @@ const pinnedCounter = { namespace, name: 'pinned-numbers' };
 /** Moves every book and counter that has opted in to this release. */
 export async function upgradeFleet({ client, kubectl }: Drill, step: Step): Promise<void> {
   const metadata = { name: 'operator-upgrade' };
-  const spec = { version: RELEASE, namespaces: [namespace, STANDBY_NAMESPACE], soakSeconds: 10, allowUncheckedErrors: true, maxConcurrent: 2 };
+  const spec = {
+    version: RELEASE,
+    namespaces: [namespace, STANDBY_NAMESPACE],
+    soakSeconds: 10,
+    allowUncheckedErrors: true,
+    maxConcurrent: 2,
+  };
   await client.create(FleetUpgrade, {
     apiVersion: 'sluice.dev/v1alpha1',
     kind: 'FleetUpgrade',

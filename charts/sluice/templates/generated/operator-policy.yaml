@@ -111,8 +111,10 @@ spec:
         variables.isAdmission
       message: the Sluice operator may not write subresources other than the status of Sluice resources and the
         sluice.dev/serving condition of AppDeployment pods
-    - expression: "!variables.isPrimary || request.operation == 'UPDATE'"
-      message: the Sluice operator may not create or delete AppDeployments, OrderBooks or SequenceCounters
+    - expression: "!variables.isPrimary || request.operation == 'UPDATE' || (request.resource.resource == 'fleetupgrades' &&
+        request.operation == 'DELETE' && has(oldObject.status.completionTime))"
+      message: the Sluice operator may not create or delete AppDeployments, OrderBooks or SequenceCounters, or delete a
+        FleetUpgrade that has not completed
     - expression: |-
         !variables.isPrimary || request.operation != 'UPDATE' || variables.subresource != '' || (
           object.spec == oldObject.spec &&

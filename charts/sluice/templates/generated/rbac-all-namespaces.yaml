@@ -289,6 +289,7 @@ rules:
       - get
       - list
       - watch
+      - delete
   - apiGroups:
       - sluice.dev
     resources:

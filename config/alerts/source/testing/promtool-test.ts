@@ -44,7 +44,7 @@ function expectedAlerts({ scenarios }: Cluster): Labels[] {
       .map(({ name: alertname, priority, subject }) => ({
         alertname,
         priority,
-        ...(subject !== 'Node' && subject !== 'Operator' && { kind: subject, namespace, name: NAME }),
+        ...(!['FleetUpgrade', 'Node', 'Operator'].includes(subject) && { kind: subject, namespace, name: NAME }),
         ...labels,
       })),
   );

@@ -1,5 +1,6 @@
 import type { KindName } from '@sluice/api';
 import { certificateMetrics, serviceMetrics } from '../../../../libraries/kit/metrics.ts';
+import { fleetMetrics } from '../../../../operator/fleet-metrics.ts';
 import { nodeMetrics } from '../../../../operator/node-metrics.ts';
 import { resourceMetrics } from '../../../../operator/resource-metrics.ts';
 import { controllerMetrics } from '../../../../operator/runtime/controller/metrics.ts';
@@ -212,6 +213,14 @@ const degradations: Cluster['scenarios'] = {
     { kind: 'SequenceCounter' },
   ),
   'node-suspect': fires(['SluiceNodeSuspect'], [status(nodeSuspect, fault(0, 1), { node: 'slow' })], { node: 'slow' }),
+  'release-halted': fires(
+    ['SluiceFleetUpgradeHalted'],
+    [
+      { metric: fleetMetrics.info, labels: { name: 'bad', version: '2', reason: 'Halted' }, value: fault(0, 1) },
+      { metric: fleetMetrics.info, labels: { name: 'good', version: '1', reason: 'Soaking' }, value: 1 },
+    ],
+    { name: 'bad' },
+  ),
   'node-lost': fires(
     ['SluiceNodeUnreachable'],
     [{ metric: nodeMetrics.reachable, labels: { node: 'lost' }, value: fault(1, 0) }],

@@ -2,6 +2,7 @@ import { type ConditionInput, setConditions } from '@sluice/runtime';
 import type { Observed } from '../observe.ts';
 import type { AppPlan } from '../plan.ts';
 import { heldRevisionOf } from './held-spec.ts';
+import { updatedHistory } from './rollout-history.ts';
 import type { Release } from './select-release.ts';
 
 const NEIGHBOR_POLL_MS = 3_000;
@@ -20,6 +21,7 @@ export function withReleaseStatus(planned: AppPlan, { app, release }: Observed, 
     selectedVersion: app.spec.version,
     ...(heldOn !== undefined && { heldRevision: heldRevisionOf(heldOn) }),
     ...(admission !== undefined && { admission }),
+    history: updatedHistory(app.status?.history ?? [], { ...rest, ...(admission && { admission }) }),
     ...(catchUp === true && { catchUp }),
   };
   if (awaitsNeighbor !== true) return { ...planned, status };

@@ -37,7 +37,8 @@ export function rolloutFailure(observed: Observed, current: Revision, pace: Expe
   const crashing = own.find(
     (pod) => podState(pod, pace.nowMs, observed.lostNodes) === 'live' && isCrashLooping(pod, threshold),
   );
-  if (crashing !== undefined) return { reason: 'PodsCrash', message: truncateMessage(`${podProblemOf(crashing)}${lastLogLines(crashing)}`) };
+  if (crashing !== undefined)
+    return { reason: 'PodsCrash', message: truncateMessage(`${podProblemOf(crashing)}${lastLogLines(crashing)}`) };
   const message = stalledWhy(observed, current, pace);
   return message === undefined ? undefined : { reason: 'ProgressDeadlineExceeded', message };
 }

@@ -1,0 +1,41 @@
+import { FleetUpgrade } from '@sluice/api';
+import { createRegistry } from '@sluice/runtime/telemetry';
+import { expect, test } from 'vitest';
+import { fleetCluster, imageOf } from '../../operator/controllers/testing/fleet-cluster.ts';
+import { registerFleetMetrics } from '../../operator/fleet-metrics.ts';
+import { renderPage } from '../dashboard/page.ts';
+import { readSnapshot } from '../dashboard/snapshot.ts';
+import { rolloutsTable } from '../rollout/history.ts';
+import { fleetTable } from './fleet-table.ts';
+
+test('the plugin, the dashboard and the metrics show a halt, and who is waiting, behind, pinned or suspended', async () => {
+  const customers = { a: {}, behind: {}, pinned: { upgrade: 'Never' }, suspended: { replicas: 0 }, waiting: {} };
+  const { client, clock, model, merge, edit, release, app } = await fleetCluster(customers);
+  await edit('behind', { spec: { paused: true } }, 0);
+  await merge('2.0.0');
+  await release('2.0.0');
+  await merge('3.0.0', { image: imageOf('broken'), paused: false });
+  await release('3.0.0');
+
+  const snapshot = await readSnapshot({ client, clock }, '');
+  const items = snapshot.sections.flatMap(({ entries }) => entries.map(({ assessment }) => assessment));
+  expect(fleetTable(items, true)).toMatch(
+    /1 with problems.*to-3\.0\.0 +3\.0\.0 .*Halted: AppDeployment a\/api failed/s,
+  );
+  const table = fleetTable(items, false);
+  for (const name of ['behind', 'pinned', 'suspended', 'waiting'])
+    expect(table).toMatch(new RegExp(`^${name} .* → 3.0.0 +${name} `, 'm'));
+  expect(table).toMatch(/^a .* 2.0.0 → 3.0.0 +halted /m);
+
+  const page = `${renderPage({ snapshot }, { context: 'prod', namespace: '', clusterFlags: [], filter: '', nowMs: clock.now() })}`;
+  expect(page).toMatch(/Problems.*to-3\.0\.0.*Halted:.*kubectl annotate/s);
+  for (const state of ['halted', 'behind', 'pinned', 'suspended', 'waiting'])
+    expect(page).toContain(`>${state}</span>`);
+  expect(rolloutsTable(app('a'))).toMatch(/Z +3\.0\.0 +FleetUpgrade to-3\.0\.0 +Aborted +0 /);
+
+  const registry = createRegistry();
+  registerFleetMetrics(registry, () => model.objects(FleetUpgrade));
+  const metrics = await registry.metrics();
+  expect(metrics).toContain('sluice_fleet_upgrade_info{name="to-3.0.0",version="3.0.0",reason="Halted"} 1');
+  expect(metrics).toContain('sluice_fleet_upgrade_resources{name="to-3.0.0",state="remaining"} 3');
+});
