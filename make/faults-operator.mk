@@ -1,5 +1,5 @@
 ## Fault injection: operator and rollouts
-.PHONY: campaign watch-faults freezes leadership hostile port-abuse leak-check rollouts hold evictions rollout-times drain-injection release-gates velero cert-manager prometheus-operator conformance foreign-cluster laptop operator-upgrade busy-nodes alert-drill fleet fleet-kind
+.PHONY: campaign watch-faults freezes leadership hostile port-abuse leak-check rollouts hold evictions rollout-times drain-injection release-gates velero cert-manager prometheus-operator conformance foreign-cluster laptop operator-upgrade busy-nodes alert-drill fleet fleet-kind tenant-release
 
 campaign: $(READY) ## Inject faults into the controllers on a simulated API server [RUNS=10000 SEED=n KIND=OrderBook|Lifecycle]
 	@$(NODE) operator/controllers/testing/campaign-runner/main.ts
@@ -72,4 +72,7 @@ fleet: $(READY) ## Upgrade random fleets with pins, windows, failures and restar
 	@$(NODE) operator/controllers/fleet-upgrade/testing/main.ts --resources $(or $(RESOURCES),1000) --seeds $(or $(SEEDS),50) --first $(or $(FIRST),1)
 
 fleet-kind: $(READY) ## Upgrade six order books and counters under load with a FleetUpgrade, and halt a broken version
+	@$(DRILL) $@
+
+tenant-release: $(READY) ## Release three versions to five tenants under open streams, with Prometheus, and undo the faulty one
 	@$(DRILL) $@

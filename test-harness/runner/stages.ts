@@ -245,6 +245,7 @@ function allStages(node: string, tier: Tier): readonly Stage[] {
     drill('cert-manager', 'a certificate that cert-manager issues and renews, under load'),
     drill('prometheus-operator', 'our PodMonitors and alerts, configured by the Prometheus Operator'),
     drill('fleet-kind', 'FleetUpgrades of order books and counters, under load on the kind cluster'),
+    drill('tenant-release', 'releases to five tenants, checked by Prometheus, on the kind cluster'),
     drill('node-drill', 'healthy nodes and a slow disk, under load on the kind cluster'),
     drill('book-lease', 'a primary without its API server, its backup pod or its bucket'),
     drill('dr-drill', 'the loss of a second kind cluster, and the promotion of its standby'),

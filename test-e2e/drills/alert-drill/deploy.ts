@@ -5,7 +5,7 @@ import { writeOverlay } from '../../../hack/local/deploy/overlay.ts';
 import { querySeries } from '../../../hack/local/deploy/prometheus-api.ts';
 import { startClientPod } from '../../fixtures/client-pod.ts';
 import { type DrillEnvironment, patience } from './drill-environment.ts';
-import { hasLabels } from './receiver.ts';
+import { hasLabels } from '../../fixtures/alert-receiver.ts';
 import { BACKUP_CLAIM, BROKER_SECRET, EAST, labelsOf, TLS_SECRET, type Workload } from './workloads.ts';
 
 /** Creates the workloads and their clients. Resolves when Prometheus has seen each serve, which arms its P0 alert. */

@@ -2,7 +2,7 @@ import type { Step } from '../../../cli/screen/screen.ts';
 import { ruleSelectors } from '../../../config/alerts/source/selectors.ts';
 import { dashboardQueries } from '../../../config/grafana/source/index.ts';
 import { querySeries } from '../../../hack/local/deploy/prometheus-api.ts';
-import { SCRAPE_SECONDS } from './monitoring.ts';
+import { SCRAPE_SECONDS } from '../../fixtures/monitoring.ts';
 
 /** Grafana's `$__rate_interval` is at least four scrape intervals. */
 const RATE_WINDOW = `${4 * SCRAPE_SECONDS}s`;

@@ -4,7 +4,7 @@ import { beforeAll, expect, test } from 'vitest';
 import { alerts } from '../../../config/alerts/source/index.ts';
 import type { Labels } from '../../../hack/local/deploy/prometheus-api.ts';
 import { startAlertmanager } from '../../../test-harness/servers/alertmanager.ts';
-import { hasLabels, startReceiver, type WebhookReceiver, withWebhook } from './receiver.ts';
+import { hasLabels, startReceiver, type WebhookReceiver, withWebhook } from '../../fixtures/alert-receiver.ts';
 
 // Tests config/alertmanager/alertmanager.yml in a real Alertmanager.
 
