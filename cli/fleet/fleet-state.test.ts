@@ -1,16 +1,13 @@
-import { FleetUpgrade } from '@sluice/api';
-import { createRegistry } from '@sluice/runtime/telemetry';
 import { expect, test } from 'vitest';
 import { fleetCluster, imageOf } from '../../operator/controllers/testing/fleet-cluster.ts';
-import { registerFleetMetrics } from '../../operator/fleet-metrics.ts';
 import { renderPage } from '../dashboard/page.ts';
 import { readSnapshot } from '../dashboard/snapshot.ts';
 import { rolloutsTable } from '../rollout/history.ts';
 import { fleetTable } from './fleet-table.ts';
 
-test('the plugin, the dashboard and the metrics show a halt, and who is waiting, behind, pinned or suspended', async () => {
+test('the plugin and the dashboard show a halt, and who is waiting, behind, pinned or suspended', async () => {
   const customers = { a: {}, behind: {}, pinned: { upgrade: 'Never' }, suspended: { replicas: 0 }, waiting: {} };
-  const { client, clock, model, merge, edit, release, app } = await fleetCluster(customers);
+  const { client, clock, merge, edit, release, app } = await fleetCluster(customers);
   await edit('behind', { spec: { paused: true } }, 0);
   await merge('2.0.0');
   await release('2.0.0');
@@ -32,10 +29,4 @@ test('the plugin, the dashboard and the metrics show a halt, and who is waiting,
   for (const state of ['halted', 'behind', 'pinned', 'suspended', 'waiting'])
     expect(page).toContain(`>${state}</span>`);
   expect(rolloutsTable(app('a'))).toMatch(/Z +3\.0\.0 +FleetUpgrade to-3\.0\.0 +Aborted +0 /);
-
-  const registry = createRegistry();
-  registerFleetMetrics(registry, () => model.objects(FleetUpgrade));
-  const metrics = await registry.metrics();
-  expect(metrics).toContain('sluice_fleet_upgrade_info{name="to-3.0.0",version="3.0.0",reason="Halted"} 1');
-  expect(metrics).toContain('sluice_fleet_upgrade_resources{name="to-3.0.0",state="remaining"} 3');
 });

@@ -9,7 +9,7 @@ import { resourceValues } from './parts.ts';
 import { promql, queriesOf, state } from './promql.ts';
 import { labeledSeries } from './sources.ts';
 
-const { condition, info, replicas, readyReplicas, versionReplicas } = resourceMetrics;
+const { condition, info, replicas, readyReplicas } = resourceMetrics;
 const by = ['cluster', 'namespace'] as const;
 const { value } = queriesOf(labeledSeries);
 const upgrades = value(fleetMetrics.info, 'max', { by: ['name', 'version', 'reason'] });
@@ -39,8 +39,7 @@ export const fleetDashboard: DashboardDefinition = {
     problemsRow,
     {
       title: 'Releases',
-      panels: [
-        ...needing(
+      panels: needing(
           'release',
           {
             kind: 'table',
@@ -57,10 +56,6 @@ export const fleetDashboard: DashboardDefinition = {
             { query: promql`sum (1 - ${upToDate})`, legend: 'Waiting, behind or pinned' },
           ]),
         ),
-        lines('Application versions', 'Ready pods of all applications, by version.', 'count', [
-          { query: state(versionReplicas, 'sum', { by: ['version'] }), legend: '{{version}}' },
-        ]),
-      ],
     },
     {
       title: 'Inventory',

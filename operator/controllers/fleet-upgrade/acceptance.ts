@@ -3,7 +3,7 @@ import type { Rejection } from '../framework/acceptance.ts';
 import { describe, isApp, releasesApps, selectionOf, specifiesRelease } from '../framework/fleet-selection.ts';
 import { timeZoneRejection } from '../framework/maintenance-windows.ts';
 import type { Catalog, Observed } from './observe.ts';
-import type { Targets } from './targets.ts';
+import type { Targets } from './target-lists.ts';
 
 /** Returns why the FleetUpgrade must not start any upgrade. Every cause is checked again at the next reconcile. */
 export function rejectionOf(observed: Observed, targets: Targets): Rejection | undefined {

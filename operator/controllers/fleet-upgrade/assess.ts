@@ -12,7 +12,8 @@ import { truncateMessage } from '../sanitize-text.ts';
 import { rejectionOf } from './acceptance.ts';
 import { checkErrors, type ErrorCheck } from './error-check.ts';
 import type { Observed } from './observe.ts';
-import { type ActiveEntry, type Targets, targetsOf } from './targets.ts';
+import type { ActiveEntry, Targets } from './target-lists.ts';
+import { targetsOf } from './targets.ts';
 import { nextResources, type Position, positionOf } from './waves.ts';
 
 type Failure = NonNullable<FleetUpgradeStatus['failure']>;

@@ -3,7 +3,7 @@ import type { FleetUpgrade } from '@sluice/api';
 import type { FleetMember } from '../framework/fleet-permit.ts';
 import type { Period } from '../framework/maintenance-windows.ts';
 import { isAdmittedBy, memberStateOf } from './member-state.ts';
-import type { Targets } from './targets.ts';
+import type { Targets } from './target-lists.ts';
 
 /** Reduces the applications of one namespace, in the order of the release, to the one that decides the customer's state. */
 export function asOneCustomer(

@@ -4,7 +4,7 @@ import { REQUEST_RATE_RECORD } from '@sluice/contract';
 import { type ConditionInput, rfc3339 } from '@sluice/runtime';
 import type { FleetMember } from '../framework/fleet-permit.ts';
 import { describe } from '../framework/fleet-selection.ts';
-import type { Comparison, Traffic } from './error-rates.ts';
+import { type Comparison, checksErrors, type Traffic } from './error-rates.ts';
 import type { Observed } from './observe.ts';
 
 export interface ErrorCheck {
@@ -26,10 +26,6 @@ const PERSISTENCE_MS = 60_000;
 const MIN_REQUESTS = 10;
 const MIN_ERRORS = 10;
 const MIN_STANDARD_DEVIATIONS = 3;
-
-export function checksErrors({ spec }: FleetUpgrade): boolean {
-  return spec.allowUncheckedErrors !== true && spec.soakSeconds > 0;
-}
 
 export function checkErrors({ upgrade, hasPrometheus, errorRates }: Observed, nowMs: number): ErrorCheck {
   const { status } = upgrade;

@@ -30,9 +30,13 @@ export interface Comparison {
 
 export type ErrorRates = readonly Comparison[] | { readonly why: string };
 
-export const WINDOW_SECONDS = 300;
+const WINDOW_SECONDS = 300;
 /** Each resource takes its own queries, because Prometheus may confine a query to one namespace. */
 const SAMPLE_SIZE = 20;
+
+export function checksErrors({ spec }: FleetUpgrade): boolean {
+  return spec.allowUncheckedErrors !== true && spec.soakSeconds > 0;
+}
 
 export async function readErrorRates(
   query: Query,

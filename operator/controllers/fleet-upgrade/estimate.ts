@@ -1,6 +1,6 @@
 import type { FleetUpgrade } from '@sluice/api';
 import type { Model } from './assess.ts';
-import type { Targets } from './targets.ts';
+import type { Targets } from './target-lists.ts';
 import { laterWaves } from './waves.ts';
 
 /** The weight of the latest upgrade in the moving average. */

@@ -2,8 +2,7 @@ import { AppDeployment, type CatalogKey, catalogKindNames, FleetUpgrade, type Im
 import { isQuarantined, type ReconcileContext } from '@sluice/runtime';
 import type { FleetMember } from '../framework/fleet-permit.ts';
 import { releasesApps } from '../framework/fleet-selection.ts';
-import { checksErrors } from './error-check.ts';
-import { type ErrorRates, type Query, readErrorRates } from './error-rates.ts';
+import { checksErrors, type ErrorRates, type Query, readErrorRates } from './error-rates.ts';
 
 export type Catalog = Pick<ImageCatalog, CatalogKey>;
 

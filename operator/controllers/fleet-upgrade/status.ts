@@ -6,7 +6,7 @@ import { describe } from '../framework/fleet-selection.ts';
 import { setConditionsWithKstatus } from '../framework/kstatus.ts';
 import type { Model } from './assess.ts';
 import { completionMs, secondsPerResource } from './estimate.ts';
-import type { Targets } from './targets.ts';
+import type { Targets } from './target-lists.ts';
 
 export function statusOf(
   upgrade: FleetUpgrade,

@@ -1,6 +1,6 @@
 import type { FleetUpgrade, FleetUpgradeSpec } from '@sluice/api';
 import type { FleetMember } from '../framework/fleet-permit.ts';
-import type { Targets } from './targets.ts';
+import type { Targets } from './target-lists.ts';
 
 // A wave is a number of resources and not a fixed set, so a resource whose window is closed delays only the last wave.
 

@@ -1,5 +1,6 @@
 import { ERROR_RATE_RECORD } from '@sluice/contract';
 import { expect, test } from 'vitest';
+import { confineQuery } from '../app-deployment/rollout/confine-query.ts';
 import type { Query } from '../fleet-upgrade/error-rates.ts';
 import { fleetCluster } from './fleet-cluster.ts';
 
@@ -13,6 +14,7 @@ async function releaseWith(
   customers: Record<string, object> = { a: {}, b: {} },
 ) {
   const query: Query = async (namespace, text) => {
+    expect(confineQuery(text, namespace)).toHaveProperty('query');
     const name = / name="(\w+)"/.exec(text)?.[1] ?? '';
     const version = text.includes('@') ? 'before' : (cluster.app(`${namespace}/${name}`).status?.version ?? '');
     const seen = behavior(namespace, version, name);
