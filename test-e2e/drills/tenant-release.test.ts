@@ -40,7 +40,11 @@ async function visit(tenant: string): Promise<Visit> {
   return { tenant, app: parseJson(app.body) ?? {}, api: parseJson(api.body) ?? {}, isOk };
 }
 
-drill('releases reach five tenants in order and cut no stream, and a faulty one is undone', ['app-deployment'], scenario);
+drill(
+  'releases reach five tenants in order and cut no stream, and a faulty one is undone',
+  ['app-deployment'],
+  scenario,
+);
 
 async function scenario({ client, kubectl, images, namespace, screen, cleanUp, report }: Drill): Promise<void> {
   const { env } = await clusterEnv();
@@ -71,9 +75,17 @@ async function scenario({ client, kubectl, images, namespace, screen, cleanUp, r
       const expected = tenant === pinned ? '1.0.0' : version;
       return isOk && app.version === expected && api.version === expected;
     });
-  const apps = async () => (await client.list(AppDeployment, {})).items.filter(({ metadata }) => namespaces.includes(metadata.namespace ?? ''));
-  const allSettled = async () => (await apps()).every(({ status }) => status?.lastRollout?.completionTime !== undefined && status.readyReplicas === 1 && status.drainingPods === 0);
-  const pinnedPods = async () => (await client.list(Pod, { namespace: `tenant-${pinned}` })).items.map(({ metadata }) => metadata.uid);
+  const apps = async () =>
+    (await client.list(AppDeployment, {})).items.filter(({ metadata }) =>
+      namespaces.includes(metadata.namespace ?? ''),
+    );
+  const allSettled = async () =>
+    (await apps()).every(
+      ({ status }) =>
+        status?.lastRollout?.completionTime !== undefined && status.readyReplicas === 1 && status.drainingPods === 0,
+    );
+  const pinnedPods = async () =>
+    (await client.list(Pod, { namespace: `tenant-${pinned}` })).items.map(({ metadata }) => metadata.uid);
 
   /** Applies the shared values to every tenant, the pinned one too. */
   async function merge(release: Release): Promise<void> {
@@ -82,7 +94,9 @@ async function scenario({ client, kubectl, images, namespace, screen, cleanUp, r
     for (const tenant of tenants) {
       const values = [`--values=${file}`, `--set=host=${tenant}.example`, `--set=pinned=${tenant === pinned}`];
       const target = ['--kube-context', CONTEXT, '--namespace', namespace, '--force-conflicts'];
-      await run(await helmPath(), ['upgrade', '--install', tenant, tenantChartDirectory, ...values, ...target], { env });
+      await run(await helmPath(), ['upgrade', '--install', tenant, tenantChartDirectory, ...values, ...target], {
+        env,
+      });
     }
   }
   const nameOf = (version: string) => `${namespace}-${version}`;
@@ -96,7 +110,11 @@ async function scenario({ client, kubectl, images, namespace, screen, cleanUp, r
     } as KubeObject);
   }
   /** Resolves to the status once `isReached`, or once the FleetUpgrade has completed or halted. */
-  const statusWhen = (what: string, version: string, isReached: (status: FleetUpgradeStatus) => boolean = () => false) =>
+  const statusWhen = (
+    what: string,
+    version: string,
+    isReached: (status: FleetUpgradeStatus) => boolean = () => false,
+  ) =>
     until(what, async () => {
       const { status = {} } = (await client.get(FleetUpgrade, { namespace: '', name: nameOf(version) })) ?? {};
       return (isReached(status) || status.completionTime !== undefined || status.failure !== undefined) && status;
@@ -104,7 +122,9 @@ async function scenario({ client, kubectl, images, namespace, screen, cleanUp, r
   /** Runs `body` while each tenant has open streams and steady requests, and returns the record of the requests. */
   async function underLoad(body: () => Promise<void>): Promise<Visit[]> {
     const baseUrl = `http://127.0.0.1:${gateway.port}`;
-    const held = await Promise.all(tenants.map((tenant) => holdConnections({ baseUrl, host: `${tenant}.example`, ...STREAMS })));
+    const held = await Promise.all(
+      tenants.map((tenant) => holdConnections({ baseUrl, host: `${tenant}.example`, ...STREAMS })),
+    );
     const visits: Visit[] = [];
     let isRunning = true;
     const clients = tenants.map(async (tenant) => {
@@ -141,7 +161,8 @@ async function scenario({ client, kubectl, images, namespace, screen, cleanUp, r
   });
   expect(good.filter(({ isOk }) => !isOk)).toEqual([]);
   expect(good.filter(({ app, api }) => app.version === '2.0.0' && api.version !== '2.0.0')).toEqual([]);
-  const backEnds = (visits: readonly Visit[]) => new Set(visits.map(({ api }) => `${api.version}/${api.feature}/${api.schema}`));
+  const backEnds = (visits: readonly Visit[]) =>
+    new Set(visits.map(({ api }) => `${api.version}/${api.feature}/${api.schema}`));
   expect(backEnds(good.filter(({ api }) => api.version === '2.0.0'))).toEqual(new Set(['2.0.0/on/2.0.0']));
   expect(backEnds(good.filter(({ tenant }) => tenant === pinned))).toEqual(new Set(['1.0.0//']));
 
@@ -153,7 +174,9 @@ async function scenario({ client, kubectl, images, namespace, screen, cleanUp, r
       wave: 1,
       failure: { name: 'api', message: expect.stringContaining('5xx') },
     });
-    await until('the release to be undone', async () => (await apps()).every(({ status }) => status?.version !== undefined && status.version !== '3.0.0'));
+    await until('the release to be undone', async () =>
+      (await apps()).every(({ status }) => status?.version !== undefined && status.version !== '3.0.0'),
+    );
     await until('the tenants to serve the previous version', allServe('2.0.0'));
     await until('the alert', async () => halts().length > 0);
   });
@@ -162,7 +185,8 @@ async function scenario({ client, kubectl, images, namespace, screen, cleanUp, r
   expect(faulty.filter(({ api, isOk }) => !isOk && api.version !== '3.0.0')).toEqual([]);
   await kubectl('delete', 'fleetupgrade', nameOf('3.0.0'));
 
-  const scalePrometheus = (replicas: number) => kubectl('scale', '-n', MONITORING_NAMESPACE, 'deployment/prometheus', `--replicas=${replicas}`);
+  const scalePrometheus = (replicas: number) =>
+    kubectl('scale', '-n', MONITORING_NAMESPACE, 'deployment/prometheus', `--replicas=${replicas}`);
   await underLoad(async () => {
     await scalePrometheus(0);
     for (const tenant of tenants) await ask(`${tenant}.example`, {}, '/api/outage');

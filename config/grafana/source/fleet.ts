@@ -40,22 +40,22 @@ export const fleetDashboard: DashboardDefinition = {
     {
       title: 'Releases',
       panels: needing(
-          'release',
-          {
-            kind: 'table',
-            title: 'FleetUpgrades',
-            description: 'FleetUpgrades with the reason of their Ready condition, and their resources or customers.',
-            labels: { name: 'Name', version: 'Version', reason: 'Status' },
-            series: [
-              { query: promql`${upgrades} * on (name) group_left ${progress('upgraded')}`, legend: 'Upgraded' },
-              { query: promql`${upgrades} * on (name) group_left ${progress('remaining')}`, legend: 'Remaining' },
-              { query: promql`${upgrades} * on (name) group_left ${progress('skipped')}`, legend: 'Skipped' },
-            ],
-          },
-          lines('Waiting applications', 'Applications that hold the version in their spec.', 'count', [
-            { query: promql`sum (1 - ${upToDate})`, legend: 'Waiting, behind or pinned' },
-          ]),
-        ),
+        'release',
+        {
+          kind: 'table',
+          title: 'FleetUpgrades',
+          description: 'FleetUpgrades with the reason of their Ready condition, and their resources or customers.',
+          labels: { name: 'Name', version: 'Version', reason: 'Status' },
+          series: [
+            { query: promql`${upgrades} * on (name) group_left ${progress('upgraded')}`, legend: 'Upgraded' },
+            { query: promql`${upgrades} * on (name) group_left ${progress('remaining')}`, legend: 'Remaining' },
+            { query: promql`${upgrades} * on (name) group_left ${progress('skipped')}`, legend: 'Skipped' },
+          ],
+        },
+        lines('Waiting applications', 'Applications that hold the version in their spec.', 'count', [
+          { query: promql`sum (1 - ${upToDate})`, legend: 'Waiting, behind or pinned' },
+        ]),
+      ),
     },
     {
       title: 'Inventory',

@@ -1,5 +1,4 @@
 /** Decides whether the errors of a wave let it pass, hold it, or halt the FleetUpgrade. */
-import type { FleetUpgrade } from '@sluice/api';
 import { REQUEST_RATE_RECORD } from '@sluice/contract';
 import { type ConditionInput, rfc3339 } from '@sluice/runtime';
 import type { FleetMember } from '../framework/fleet-permit.ts';

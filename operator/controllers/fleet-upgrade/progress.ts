@@ -33,7 +33,7 @@ export function progressOf({ metadata, spec }: FleetUpgrade, model: Model, nowMs
         : `failed on version ${spec.version}`;
     return waiting(
       'Halted',
-      `${failure.kind} ${failure.namespace}/${failure.name} ${cause}. Repair or exclude it, then run: kubectl annotate fup/${metadata.name} ${RESUME_ANNOTATION}=${Date.parse(failure.time) / 1_000} --overwrite\n${failure.message}`,
+      `${failure.kind} ${failure.namespace}/${failure.name} ${cause}. Repair or exclude it, then run "kubectl annotate fup/${metadata.name} ${RESUME_ANNOTATION}=${Date.parse(failure.time) / 1_000} --overwrite". ${failure.message}`,
     );
   }
   if (rejection !== undefined) return waiting(rejection.reason, rejection.message);

@@ -3,9 +3,9 @@ import type { Step } from '../../../cli/screen/screen.ts';
 import { LAST_SERVING } from '../../../config/alerts/source/outages.ts';
 import { writeOverlay } from '../../../hack/local/deploy/overlay.ts';
 import { querySeries } from '../../../hack/local/deploy/prometheus-api.ts';
+import { hasLabels } from '../../fixtures/alert-receiver.ts';
 import { startClientPod } from '../../fixtures/client-pod.ts';
 import { type DrillEnvironment, patience } from './drill-environment.ts';
-import { hasLabels } from '../../fixtures/alert-receiver.ts';
 import { BACKUP_CLAIM, BROKER_SECRET, EAST, labelsOf, TLS_SECRET, type Workload } from './workloads.ts';
 
 /** Creates the workloads and their clients. Resolves when Prometheus has seen each serve, which arms its P0 alert. */

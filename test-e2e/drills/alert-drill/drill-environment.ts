@@ -17,9 +17,9 @@ import { emptyFolder } from '../../../hack/local/cluster/files.ts';
 import type { Kubectl } from '../../../hack/local/deploy/kubectl.ts';
 import { uninstallMonitoring } from '../../../hack/local/deploy/prometheus.ts';
 import { certificateFolder } from '../../../libraries/kit/testing/certificates.ts';
+import { startReceiver, type WebhookReceiver } from '../../fixtures/alert-receiver.ts';
 import type { Drill } from '../../fixtures/drill.ts';
 import { installMonitoring } from '../../fixtures/monitoring.ts';
-import { startReceiver, type WebhookReceiver } from '../../fixtures/alert-receiver.ts';
 import { namespaces, type Workload } from './workloads.ts';
 
 export type Variables = Readonly<Record<string, string>>;

@@ -1,8 +1,8 @@
 import { eventually, systemClock } from '@sluice/runtime';
 import { type Labels, querySeries } from '../../../hack/local/deploy/prometheus-api.ts';
+import { hasLabels } from '../../fixtures/alert-receiver.ts';
 import { type DrillEnvironment, patience } from './drill-environment.ts';
 import type { Fault } from './faults/fault.ts';
-import { hasLabels } from '../../fixtures/alert-receiver.ts';
 import { definitionsOf, RunbookSession } from './runbook.ts';
 import type { FaultResult } from './verdict.ts';
 import { labelsOf } from './workloads.ts';

@@ -3,9 +3,9 @@ import type { Step } from '../../../cli/screen/screen.ts';
 import { OPERATOR_NAMESPACE } from '../../../hack/local/deploy/operator.ts';
 import { type Labels, querySeries } from '../../../hack/local/deploy/prometheus-api.ts';
 import { rolledOut } from '../../../hack/local/deploy/rollout.ts';
-import { type DrillEnvironment, patience } from './drill-environment.ts';
-import { SCRAPE_SECONDS } from '../../fixtures/monitoring.ts';
 import { hasLabels } from '../../fixtures/alert-receiver.ts';
+import { SCRAPE_SECONDS } from '../../fixtures/monitoring.ts';
+import { type DrillEnvironment, patience } from './drill-environment.ts';
 import { argumentsOf, labelsOf, namespaces, type Workload } from './workloads.ts';
 
 const OPERATOR = 'deployment/sluice-operator';
