@@ -13,7 +13,7 @@ import {
 } from './archive.ts';
 import { type Contents, type Point, segmentAfter, segmentName, snapshotName } from './contents.ts';
 import { applyWithin, type Limit } from './limit.ts';
-import { describeRange, isoOf, rangeOf } from './range.ts';
+import { outsideBackups, restoredTime } from './replay-result.ts';
 import { damaged } from './seal.ts';
 
 export interface Restored {
@@ -109,31 +109,32 @@ class Restore {
     this.contents = contents;
   }
 
+  /** Decodes a snapshot unless `cache` has one, replays the log after it, and checks that the target was reached. */
   async run(cache: BaseCache = {}): Promise<Restored> {
-    const { toSequence, toTimeMs } = this.options;
     const watermark = await this.readWatermark();
     // A live archive keeps growing, so fix the end of the replay when the restore starts.
     const { end } = this.contents;
     this.readOptions = { allowUnencrypted: !(watermark instanceof Error) && precedes(this.options, watermark) };
     cache.base ??= await this.decodeBase();
-    const { point, format, exchange } = cache.base;
-    const { progress, stoppedBy } = await this.replay(exchange, cache.base.progress, Math.min(end, toSequence ?? end));
-    cache.base.progress = progress;
-    const restored = (timeMs: number): Restored => ({ exchange, timeMs, progress, base: point });
-    const { commandMs = point.timeMs } = progress;
+    const { base } = cache;
+    const last = Math.min(end, this.options.toSequence ?? end);
+    const { progress, stoppedBy } = await this.replay(base.exchange, base.progress, last);
+    base.progress = progress;
 
-    if (exchange.sequence === toSequence) return restored(commandMs);
-    if (stoppedBy === 'time') return restored(toTimeMs ?? commandMs);
-    if (stoppedBy === 'sequence') throw insideCommand(exchange.sequence);
-    if (exchange.sequence < end) throw this.gap(point, exchange.sequence);
-    if (toSequence !== undefined && toTimeMs === undefined) throw this.outside();
-    if (watermark instanceof Error) throw watermark;
-    if (watermark === undefined && format > 1) throw this.noWatermark(exchange.sequence);
-    // Backup format 1 has no watermarks (records of how far the log is archived), so fall back on a snapshot's time.
-    const completeMs = Math.max((watermark ?? this.contents.snapshots.at(-1) ?? point).timeMs, commandMs);
-    if (toTimeMs === undefined) return restored(completeMs);
-    if (toTimeMs > Math.max(completeMs, point.timeMs)) throw this.outside();
-    return restored(toTimeMs);
+    const timeMs = restoredTime({
+      description: this.archive.description,
+      target: this.options,
+      contents: this.contents,
+      damage: this.damage,
+      snapshot: base.point,
+      format: base.format,
+      watermark,
+      end,
+      reached: base.exchange.sequence,
+      commandMs: progress.commandMs ?? base.point.timeMs,
+      stoppedBy,
+    });
+    return { exchange: base.exchange, timeMs, progress, base: base.point };
   }
 
   /**
@@ -181,7 +182,7 @@ class Restore {
     }
     if (this.damage !== undefined) throw this.damage;
     if (candidates.length > 0) await this.listAgain();
-    throw this.outside();
+    throw outsideBackups({ description: this.archive.description, target: this.options, contents: this.contents });
   }
 
   /**
@@ -229,39 +230,6 @@ class Restore {
   private async listAgain(): Promise<void> {
     this.contents = await this.archive.contents(this.damagedNames);
   }
-
-  private get range(): string {
-    return describeRange(rangeOf(this.contents));
-  }
-
-  private outside(): CodedError {
-    const { toSequence, toTimeMs } = this.options;
-    const { description } = this.archive;
-    const target = toTimeMs === undefined ? `command ${toSequence}` : isoOf(toTimeMs);
-    const message =
-      this.contents.snapshots.length === 0
-        ? `There is no snapshot of ${description}, so nothing can be restored.`
-        : `The recovery target, ${target}, is outside the backups of ${description}. Choose a target in the restorable range: ${this.range}.`;
-    return new CodedError(errors.backupNone, message);
-  }
-
-  private gap(base: Point, reached: number): CodedError {
-    if (this.damage !== undefined) return this.damage;
-    const { snapshots, segments, end } = this.contents;
-    // The recovery target dropped out of the recovery window during the restore.
-    if ((snapshots[0]?.sequence ?? 0) > base.sequence) return this.outside();
-    const snapshot = snapshots.find(({ sequence }) => sequence > reached);
-    const resumes = segments.find(({ first }) => first > reached)?.first ?? end + 1;
-    const last = Math.min(resumes - 1, snapshot?.sequence ?? end);
-    const later = snapshot && `, or choose a target from command ${snapshot.sequence} (${isoOf(snapshot.timeMs)}) on`;
-    const message = `Commands ${reached + 1} to ${last} are missing from the backups of ${this.archive.description}. Set toSequence to at most ${reached}${later ?? ''}. Restorable range: ${this.range}.`;
-    return new CodedError(errors.backupGap, message);
-  }
-
-  private noWatermark(reached: number): CodedError {
-    const message = `The watermark (head-*) of ${this.archive.description} is missing, so commands after ${reached} may be missing too. Set toSequence to at most ${reached}.`;
-    return new CodedError(errors.backupGap, message);
-  }
 }
 
 /**
@@ -274,9 +242,4 @@ function precedes({ toSequence, toTimeMs }: Limit, watermark: Watermark | undefi
   return (
     (toSequence !== undefined && toSequence < since.sequence) || (toTimeMs !== undefined && toTimeMs < since.timeMs)
   );
-}
-
-function insideCommand(before: number): CodedError {
-  const message = `Commands ${before + 1} and ${before + 2} are the two orders of one OCO and cannot be separated. Set toSequence to ${before} or ${before + 2}.`;
-  return new CodedError(errors.backupNone, message);
 }

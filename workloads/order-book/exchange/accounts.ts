@@ -1,5 +1,6 @@
 import { hash } from 'node:crypto';
-import { type CopyArray, doubled } from '../matching/copy-array.ts';
+import type { CopyArray } from '../matching/copy-array.ts';
+import { doubleCapacity } from '../matching/int32-arrays.ts';
 
 /** The maximum number of accounts that can be assigned an account number. */
 const MAX_NUMBERED = 2 ** 20;
@@ -72,7 +73,7 @@ export class Accounts {
     if (known !== 0) return known;
     if (this.numbers.size === MAX_NUMBERED) return 0;
     const number = this.numbers.size + 1;
-    if (number === this.byNumber.length) this.byNumber = doubled(this.byNumber);
+    if (number === this.byNumber.length) this.byNumber = doubleCapacity(this.byNumber);
     const index = this.add(name);
     this.byNumber[number] = index;
     this.numbers.set(name, number);
@@ -108,10 +109,10 @@ export class Accounts {
   }
 
   private grow(): void {
-    this.open = doubled(this.open);
-    this.first = doubled(this.first);
-    this.last = doubled(this.last);
-    this.holds = doubled(this.holds);
-    this.hashes = doubled(this.hashes);
+    this.open = doubleCapacity(this.open);
+    this.first = doubleCapacity(this.first);
+    this.last = doubleCapacity(this.last);
+    this.holds = doubleCapacity(this.holds);
+    this.hashes = doubleCapacity(this.hashes);
   }
 }

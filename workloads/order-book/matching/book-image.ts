@@ -1,4 +1,5 @@
-import { type CopyArray, doublesOf } from './copy-array.ts';
+import type { CopyArray } from './copy-array.ts';
+import { float64View } from './int32-arrays.ts';
 import type { Matcher } from './matcher.ts';
 import { LINKED, NEXT, PARTNER, REMAINING, TERMS } from './order-records.ts';
 import { BUY, SELL, type Side } from './queues.ts';
@@ -17,7 +18,7 @@ export class BookImage {
   constructor({ orders, queues, stops, call }: Matcher, copy: CopyArray) {
     const words = copy(orders.words.subarray(0, orders.usedWords));
     this.words = words;
-    this.ids = doublesOf(words);
+    this.ids = float64View(words);
     this.extras = copy(orders.extras.subarray(0, orders.usedWords));
     this.heads = {
       bids: queues.heads(BUY),

@@ -1,5 +1,5 @@
 import { ChunkedBitmap, highestBit, lowestBit } from './bitmap.ts';
-import { doubled } from './copy-array.ts';
+import { doubleCapacity } from './int32-arrays.ts';
 import type { LadderBudget } from './ladder-budget.ts';
 import { SparseLevels } from './sparse-levels.ts';
 
@@ -241,7 +241,7 @@ export class Ladder {
     const index = price >>> (PAGE_BITS + CHUNK_BITS);
     if (this.chunkOf[index] !== 0) return true;
     if (this.chunks > 1 && !this.charge(CHUNK_BYTES)) return false;
-    if (this.chunks << CHUNK_BITS >= this.directory.length) this.directory = doubled(this.directory);
+    if (this.chunks << CHUNK_BITS >= this.directory.length) this.directory = doubleCapacity(this.directory);
     this.chunkOf[index] = this.chunks++;
     return true;
   }
@@ -267,9 +267,9 @@ export class Ladder {
 
   private newBlock(): number {
     if (this.freeBlocks.isEmpty) {
-      this.words = doubled(this.words);
+      this.words = doubleCapacity(this.words);
       this.volumes = new Float64Array(this.words.buffer);
-      this.bitsOf = doubled(this.bitsOf);
+      this.bitsOf = doubleCapacity(this.bitsOf);
       this.freeBlocks.grow();
     }
     return this.freeBlocks.take();
@@ -299,7 +299,7 @@ export class Ladder {
       if (this.pages[base + SUMMARY] === 0) this.closePage(base);
     }
     if (4 * this.freePages.count < 3 * capacity && capacity < 2 * this.allowance) {
-      this.pages = doubled(this.pages);
+      this.pages = doubleCapacity(this.pages);
       this.freePages.grow();
     }
   }
@@ -342,7 +342,7 @@ class FreeList {
 
   /** Doubles the capacity. */
   grow(): void {
-    this.numbers = doubled(this.numbers);
+    this.numbers = doubleCapacity(this.numbers);
     for (let number = 2 * this.capacity - 1; number >= this.capacity; number--) this.give(number);
     this.capacity *= 2;
   }

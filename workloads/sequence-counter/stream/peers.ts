@@ -11,7 +11,7 @@ import type { RemoteSource } from '../gateway/dispenser.ts';
 import type { Driver } from '../ledger/driver.ts';
 import { HolderLink } from './holder-link.ts';
 import { createMembers } from './members.ts';
-import { createPeerServer } from './peer-server.ts';
+import { createPeerServer, type PeerServer } from './peer-server.ts';
 
 export interface PeersOptions {
   readonly client: KubeClient;
@@ -30,18 +30,24 @@ export interface PeersOptions {
 }
 
 /**
- * Forwarding between replicas under `Strict` and `Confirmed` ordering. A replica requests numbers from the holder, or
- * serves the others if it is the holder.
+ * Forwarding between replicas under `Strict` and `Confirmed` ordering. One replica, the holder, has the ledger's lease and
+ * issues all numbers. Every replica therefore runs a server, which the others use while it is the holder, and a link to
+ * the holder, which it uses otherwise.
+ *
+ * Forwarding starts in two steps, because the allocator needs the server's endpoint and the server needs the allocator:
+ * `startPeers` listens, and `join` connects the server to the allocator that was created meanwhile.
  */
 export interface Peers {
   /** The endpoint that this replica writes to the ledger when it is the holder. */
   readonly endpoint: HolderEndpoint;
   /** Whether this replica has published its key pin, so that the others can authenticate it. */
   readonly published: boolean;
-  join(parts: PeerParts): PeerLink;
+  /** Starts to serve and to forward. Until this call, the server responds as a replica that is not the holder. */
+  join(replica: LocalReplica): PeerLink;
 }
 
-interface PeerParts {
+/** The parts of this replica that forwarding works with. */
+interface LocalReplica {
   readonly allocator: Allocator;
   readonly driver: Driver;
   /** Called when waiting requests can be retried. */
@@ -70,59 +76,72 @@ export async function startPeers(options: PeersOptions): Promise<Peers> {
   const { pod } = identity;
   const key = createProcessKey(pod);
   const members = createMembers({ client, clock, log, namespace, name, pod });
-  let serve: PeerParts['serve'] | undefined;
-  let onRejected: PeerParts['onRejected'] = () => undefined;
+  let joined: LocalReplica | undefined;
   const server = createPeerServer({
     clock,
-    onRejected: (reason) => onRejected(reason),
     log,
     key,
     expectedPin: members.pinOf,
-    serve: async (counter, count) => serve?.(counter, count),
+    serve: async (counter, count) => joined?.serve(counter, count),
+    onRejected: (reason) => joined?.onRejected(reason),
   });
   const port = await server.listen(options.port, options.host);
-  const closed = new AbortController();
-  let published = false;
-  void members.publish(key.pin, identityText(identity), closed.signal).then(() => {
-    published = true;
+
+  // The pin is published in the background, with retries until the replica stops.
+  const publishing = new AbortController();
+  let isPublished = false;
+  void members.publish(key.pin, identityText(identity), publishing.signal).then(() => {
+    isPublished = true;
   });
 
   return {
     endpoint: { address: hostAndPort(options.podIp, port), pin: key.pin },
     get published() {
-      return published;
+      return isPublished;
     },
-    join: (parts) => {
-      serve = parts.serve;
-      onRejected = parts.onRejected;
-      const link = linkToHolder(options, key, parts);
-      return {
-        get connected() {
-          return link.connected;
-        },
-        get isConnecting() {
-          return link.isConnecting;
-        },
-        get hasNoPeers() {
-          return !link.connected && server.peers === 0;
-        },
-        request: (counter, count) => link.request(counter, count),
-        announceRelease: () => {
-          server.announceRelease();
-          readLedgerNow(parts);
-        },
-        follow: () => link.follow(otherHolder(parts, identity)),
-        close: async () => {
-          closed.abort();
-          link.close();
-          await server.close();
-        },
-      };
+    join(replica) {
+      joined = replica;
+      return peerLink({ replica, identity, server, holder: linkToHolder(options, key, replica), publishing });
     },
   };
 }
 
-function linkToHolder(options: PeersOptions, key: ProcessKey, parts: PeerParts): HolderLink {
+interface Connections {
+  readonly replica: LocalReplica;
+  readonly identity: Identity;
+  /** Accepts the connections of the other replicas. */
+  readonly server: PeerServer;
+  /** This replica's connection to the holder. */
+  readonly holder: HolderLink;
+  readonly publishing: AbortController;
+}
+
+function peerLink({ replica, identity, server, holder, publishing }: Connections): PeerLink {
+  return {
+    get connected() {
+      return holder.connected;
+    },
+    get isConnecting() {
+      return holder.isConnecting;
+    },
+    get hasNoPeers() {
+      return !holder.connected && server.peers === 0;
+    },
+    request: (counter, count) => holder.request(counter, count),
+    announceRelease() {
+      server.announceRelease();
+      readLedgerNow(replica);
+    },
+    follow: () => holder.follow(otherHolder(replica, identity)),
+    async close() {
+      publishing.abort();
+      holder.close();
+      await server.close();
+    },
+  };
+}
+
+function linkToHolder(options: PeersOptions, key: ProcessKey, replica: LocalReplica): HolderLink {
   const { clock, log, identity, counters, leaseMs } = options;
   const steps = new Map(counters.map(({ name, step }) => [name, step]));
   return new HolderLink({
@@ -132,25 +151,27 @@ function linkToHolder(options: PeersOptions, key: ProcessKey, parts: PeerParts):
     pod: identity.pod,
     stepOf: (counter) => steps.get(counter) ?? 1n,
     silenceMs: leaseMs,
-    onChange: parts.changed,
+    onChange: replica.changed,
     onLost: () => {
-      readLedgerNow(parts);
-      parts.changed();
+      readLedgerNow(replica);
+      replica.changed();
     },
-    onReleased: (invited) => {
-      if (invited) parts.allocator.invite();
-      readLedgerNow(parts);
+    onReleased: (isInvited) => {
+      // A holder that stops invites one replica to succeed it, so that the others do not compete for the ledger.
+      if (isInvited) replica.allocator.invite();
+      readLedgerNow(replica);
     },
   });
 }
 
 /** Reads the ledger immediately, because the holder may have changed. */
-function readLedgerNow({ allocator, driver }: PeerParts): void {
+function readLedgerNow({ allocator, driver }: LocalReplica): void {
   allocator.nudge();
   driver.advance();
 }
 
-function otherHolder({ allocator, driver }: PeerParts, identity: Identity): HolderEndpoint | undefined {
+/** Returns the endpoint of the holder that the ledger names, unless that is this replica. */
+function otherHolder({ allocator, driver }: LocalReplica, identity: Identity): HolderEndpoint | undefined {
   const { record } = allocator.view(driver.now());
   return record === undefined || record.holder === identityText(identity) ? undefined : record.endpoint;
 }

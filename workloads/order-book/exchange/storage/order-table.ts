@@ -1,5 +1,6 @@
-import { type CopyArray, doublesOf } from '../../matching/copy-array.ts';
+import type { CopyArray } from '../../matching/copy-array.ts';
 import { HostedOrders } from '../../matching/hosted-orders.ts';
+import { float64View } from '../../matching/int32-arrays.ts';
 import { TradedValues } from '../risk/traded-values.ts';
 import { RecentIds } from './recent-ids.ts';
 
@@ -104,7 +105,7 @@ export class OrderTable {
     const { fresh } = this;
     const image = new OrderTable();
     image.words = copy(this.words.subarray(0, fresh));
-    image.doubles = doublesOf(image.words);
+    image.doubles = float64View(image.words);
     image.placed = copy(this.placed.subarray(0, fresh >> 3));
     image.values.copyFrom(this.values, fresh, copy);
     image.count = this.count;
