@@ -1,4 +1,11 @@
-import { type BookOperation, type OrderBook, type PreflightCheck, preflight } from '@sluice/api';
+import {
+  type BookOperation,
+  bookStops,
+  type OrderBook,
+  type PreflightCheck,
+  type PreflightInput,
+  preflight,
+} from '@sluice/api';
 import { currentCondition } from '../plugin/readiness.ts';
 import type { Session } from '../plugin/session.ts';
 
@@ -55,9 +62,7 @@ export function showPreflight(
   furtherChecks: readonly PreflightCheck[] = [],
   acceptsUnconfirmed = false,
 ): boolean {
-  const conditions = (book.status?.conditions ?? []).flatMap(({ type }) => currentCondition(book, type) ?? []);
-  const readyReplicas = book.status?.readyReplicas ?? 0;
-  const checks = preflight(operation, { book, conditions, readyReplicas, acceptsUnconfirmed }).concat(furtherChecks);
+  const checks = preflight(operation, { ...preflightInputOf(book), acceptsUnconfirmed }).concat(furtherChecks);
   for (const { name, problem, needsUser } of checks)
     session.progress(
       problem === undefined ? `ok      ${name}` : `${needsUser ? 'FAILED ' : 'waiting'} ${name}: ${problem}`,
@@ -65,4 +70,24 @@ export function showPreflight(
   if (checks.some(({ problem, needsUser }) => problem !== undefined && needsUser))
     throw new Error(`cannot ${operation} OrderBook ${book.metadata.name}, because a check failed`);
   return checks.every(({ problem }) => problem === undefined);
+}
+
+/** The plugin knows the state of the order book only from its conditions. */
+function preflightInputOf(book: OrderBook): PreflightInput {
+  const problemOf = (type: string): string | undefined => {
+    const { status, message = `${type} is not reported yet.` } = currentCondition(book, type) ?? {};
+    return status === 'True' ? undefined : message;
+  };
+  const ready = currentCondition(book, 'Ready');
+  const kind = bookStops.find((stop) => stop === ready?.reason);
+  const volumes = currentCondition(book, 'VolumeSized');
+  return {
+    book,
+    stop: ready && kind && { kind, message: ready.message },
+    specProblem: problemOf('Accepted'),
+    storageClassProblem: volumes?.reason === 'StorageClassNotFound' ? volumes.message : undefined,
+    backupProblem: problemOf('BackedUp'),
+    publishProblem: problemOf('Published'),
+    readyReplicas: book.status?.readyReplicas ?? 0,
+  };
 }

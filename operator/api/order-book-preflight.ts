@@ -5,17 +5,33 @@ import type { OrderBook } from './order-book.ts';
 
 export type BookOperation = 'restore' | 'demote' | 'promote';
 
-/** The parts of a condition that the checks read. */
-export interface CheckedCondition {
-  readonly type: string;
-  readonly status: string;
-  readonly reason: string;
+/** What can stop an order book or a standby from serving. */
+export const bookStops = [
+  'Fenced',
+  'FenceMissing',
+  'HistoryLost',
+  'DataLost',
+  'DataLossAccepted',
+  'QuorumLost',
+  'RestoreUnverified',
+  'StandbyFails',
+  'StandbyUnconfirmed',
+  'AlreadyPromoted',
+] as const;
+
+export interface BookStop {
+  readonly kind: (typeof bookStops)[number];
   readonly message: string;
 }
 
+/** Each problem is a message, and is undefined if there is none. */
 export interface PreflightInput {
   readonly book: OrderBook;
-  readonly conditions: readonly CheckedCondition[];
+  readonly stop: BookStop | undefined;
+  readonly specProblem: string | undefined;
+  readonly storageClassProblem: string | undefined;
+  readonly backupProblem: string | undefined;
+  readonly publishProblem: string | undefined;
   readonly readyReplicas: number;
   /** Why a member's pod cannot run, if that is known. */
   readonly podProblem?: string | undefined;
@@ -33,39 +49,35 @@ export interface PreflightCheck {
 
 /** Returns the checks that apply to `operation`, in the order in which their problems are reported. */
 export function preflight(operation: BookOperation, input: PreflightInput): PreflightCheck[] {
-  const { book, conditions, readyReplicas, podProblem = '' } = input;
-  const condition = (type: string): CheckedCondition | undefined => conditions.find((one) => one.type === type);
-  const messageIf = (type: string, ...reasons: string[]): string | undefined =>
-    reasons.includes(condition(type)?.reason ?? '') ? condition(type)?.message : undefined;
-  const messageUnlessTrue = (type: string): string | undefined =>
-    condition(type)?.status === 'True' ? undefined : (condition(type)?.message ?? `${type} is not reported yet.`);
+  const { book, stop, readyReplicas, podProblem = '' } = input;
+  const stoppedBy = (...kinds: BookStop['kind'][]): string | undefined =>
+    stop !== undefined && kinds.includes(stop.kind) ? stop.message : undefined;
   const required = (name: string, problem: string | undefined): PreflightCheck => ({ name, problem, needsUser: true });
   const awaited = (name: string, problem: string | undefined): PreflightCheck => ({ name, problem, needsUser: false });
 
   const checks = [
-    required('The spec is accepted', messageUnlessTrue('Accepted')),
-    required('The StorageClass exists', messageIf('VolumeSized', 'StorageClassNotFound')),
+    required('The spec is accepted', input.specProblem),
+    required('The StorageClass exists', input.storageClassProblem),
   ];
   if (operation === 'promote') {
-    const problem = messageIf('Ready', 'StandbyFails', 'AlreadyPromoted');
+    const problem = stoppedBy('StandbyFails', 'AlreadyPromoted');
     checks.push(required('The standby follows the backups, and the spec fits them', problem));
-    const unconfirmed = input.acceptsUnconfirmed === true ? undefined : messageIf('Ready', 'StandbyUnconfirmed');
+    const unconfirmed = input.acceptsUnconfirmed === true ? undefined : stoppedBy('StandbyUnconfirmed');
     return unconfirmed === undefined
       ? checks
       : [...checks, required('The primary has acknowledged the standby', unconfirmed)];
   }
-  const state = condition('Ready')?.reason;
-  checks.push(required('No data loss awaits a decision', messageIf('Ready', 'QuorumLost', 'RestoreUnverified')));
-  if (operation === 'restore') checks.push(required('No standby was promoted', messageIf('Ready', 'Fenced')));
+  checks.push(required('No data loss awaits a decision', stoppedBy('QuorumLost', 'RestoreUnverified')));
+  if (operation === 'restore') checks.push(required('No standby was promoted', stoppedBy('Fenced')));
   // Members without data have nothing to pause, publish or archive.
-  if (state === 'DataLost') return checks;
+  if (stop?.kind === 'DataLost') return checks;
   const { replicas, publish } = book.spec;
   const unready = `${readyReplicas} of ${replicas} members are ready. ${podProblem}`.trim();
   checks.push(awaited('All members are ready', readyReplicas < replicas ? unready : undefined));
   // The backups of a fenced order book are closed, and it has no trading left to protect.
-  if (state === 'Fenced' || (state === 'HistoryLost' && operation === 'restore')) return checks;
-  checks.push(awaited('The backups are current', messageUnlessTrue('BackedUp')));
-  if (publish !== undefined) checks.push(awaited('The broker accepts trades', messageUnlessTrue('Published')));
+  if (stop?.kind === 'Fenced' || (stop?.kind === 'HistoryLost' && operation === 'restore')) return checks;
+  checks.push(awaited('The backups are current', input.backupProblem));
+  if (publish !== undefined) checks.push(awaited('The broker accepts trades', input.publishProblem));
   return checks;
 }
 

@@ -1,7 +1,7 @@
 import { historyUid } from './order-book-backup.ts';
 import { choice, decimal64, flag, integer, listOf, object, optional, text, time } from './schema.ts';
 
-/** The phases of an order book's lifecycle. The controller's table of phases defines them. */
+/** The phases of an order book's lifecycle. Each is a state of the controller, in order of precedence. */
 export const bookPhases = [
   'Deleting',
   'Rejected',

@@ -13,6 +13,20 @@ const packages: readonly string[] = repository.workspaces;
 const VERIFICATION = 'test-harness/order-book-verification';
 const verification = `^${VERIFICATION}/`;
 
+/** The subfolders of the order book's controller, from the lowest layer to the highest. */
+const bookControllerLayers = [
+  'spec',
+  'members',
+  'volumes',
+  'backup',
+  'file-journal',
+  'transition',
+  'validation',
+  'states',
+  'children',
+  'status',
+];
+
 const under = (path: string): string => `^${path.replaceAll('.', '\\.')}(?=/|$)`;
 
 const paths = Object.keys(folders);
@@ -93,10 +107,27 @@ function nameRule(name: string): Rule {
   };
 }
 
+/** A layer of the order book's controller may import only types from the later layers and from the controller's root. */
+function bookLayerRule(layer: string, index: number): Rule {
+  const controller = '^operator/controllers/order-book/';
+  return {
+    name: `imports of the order book controller's ${layer}`,
+    severity: 'error',
+    comment: 'Only types may be imported from a higher layer. See docs/development/order-book-states.md.',
+    from: { path: `${controller}${layer}/`, pathNot: tests },
+    to: {
+      path: controller,
+      pathNot: bookControllerLayers.slice(0, index + 1).map((lower) => `${controller}${lower}/`),
+      dependencyTypesNot: ['type-only'],
+    },
+  };
+}
+
 export const rules: readonly Rule[] = [
   ...paths.map(codeRule),
   ...paths.map(testRule),
   ...packages.map(nameRule),
+  ...bookControllerLayers.map(bookLayerRule),
   {
     name: 'has an entry',
     severity: 'error',

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { reportKeys } from '@sluice/contract';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { leaseName } from '../../../operator/controllers/order-book/names.ts';
+import { leaseName } from '../../../operator/controllers/order-book/spec/names.ts';
 import { LONG_TAG } from '../../../test-harness/tier.ts';
 import { assessHealth } from './gitops-health.ts';
 import { installTenantArguments, tenantChartDirectory } from './tenant.ts';

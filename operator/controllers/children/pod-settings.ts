@@ -5,7 +5,8 @@ import { type TemplatePlatform, templatePullSecrets } from './platform.ts';
 // Applies a resource's pod settings, and the settings of the installation, to a pod template that the operator built.
 
 export type PodTemplate = NonNullable<StatefulSet['spec']>['template'];
-type PodSpec = NonNullable<PodTemplate['spec']>;
+export type PodSpec = NonNullable<PodTemplate['spec']>;
+export type Container = PodSpec['containers'][number];
 
 /** Lists the emptyDir volumes that do not prevent cluster-autoscaler from removing the pod's node. */
 const EVICTABLE_VOLUMES = 'cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes';

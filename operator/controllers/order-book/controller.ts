@@ -1,4 +1,5 @@
 import { Backup, type ImageCatalog, OrderBook, type OrderBookStatus } from '@sluice/api';
+import { backupDirectives, backupReport, leaderDirectives, leaderReport, memberReport } from '@sluice/contract';
 import {
   ConfigMap,
   type Controller,
@@ -18,6 +19,7 @@ import {
 } from '@sluice/runtime';
 import { type Clock, systemClock } from '@sluice/runtime/clock';
 import { isPendingRequest } from '../children/backup-report.ts';
+import { readFaults } from '../children/degraded.ts';
 import { childrenOfKind, ourChildren, ownerByLabels } from '../children/labels.ts';
 import type { WorkloadOptions } from '../children/platform.ts';
 import { observeRoutes, watchingRoutes } from '../children/routes.ts';
@@ -26,11 +28,11 @@ import { type Kind, reconcileKind } from '../framework/reconcile-kind.ts';
 import { releaseOversized } from '../framework/release-oversized.ts';
 import { rememberIssued } from '../framework/remember-issued.ts';
 import { createHighWaterThrottle, reportChanged } from '../framework/status-throttle.ts';
-import { BY_ORDER_BOOK } from './backup/observe-backup.ts';
 import { type BookEffect, perform } from './effects.ts';
-import { leaseContent } from './lease-content.ts';
-import { bookIssuer } from './lifecycle/predecessor.ts';
-import { observe } from './observe.ts';
+import { readReport } from './members/leader-report.ts';
+import { readNodeSignals } from './members/node-signals.ts';
+import { bookIssuer } from './members/predecessor.ts';
+import { BY_ORDER_BOOK, observe } from './observe.ts';
 import type { Observed } from './observed.ts';
 import { plan } from './plan.ts';
 
@@ -92,4 +94,17 @@ export function orderBookController({
 /** An object that exceeds the size limit is cached without its spec, and names no book. */
 function bookOf({ metadata: { namespace = '' }, spec }: Backup): ObjectKey[] {
   return spec === undefined ? [] : [{ namespace, name: spec.orderBookName }];
+}
+
+const codecs = [leaderReport, leaderDirectives, memberReport, backupReport, backupDirectives];
+
+/** Returns the content of an OrderBook's Lease whose change causes a reconcile. */
+export function leaseContent(lease: Lease): unknown {
+  return [
+    codecs.map((codec) => codec.stableContent(lease)),
+    // Of the volatile fields, only the leader's sequence number and the latency of a slow disk count.
+    readReport(lease),
+    readNodeSignals(lease),
+    readFaults(lease),
+  ];
 }

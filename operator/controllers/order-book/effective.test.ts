@@ -9,14 +9,15 @@ function demotedBook(phase: 'DeletingVolumes' | 'Recovering'): OrderBook {
   return { ...bookWith({ backup, bootstrap }), status: { sequence: '40', timeline: 2, transition } };
 }
 
-test('an order book whose volumes are being deleted has no position and no bootstrap', () => {
+test('an order book whose volumes are being deleted has no position and no source', () => {
   const { book } = effectiveWith(demotedBook('DeletingVolumes'));
   expect(book.status?.sequence).toBeUndefined();
-  expect(book.spec.bootstrap).toBeUndefined();
+  expect(book.restoreFrom).toBeUndefined();
 });
 
 test('a demoted order book becomes a standby of its successor, and the written spec stays as it is', () => {
   const { book, written } = effectiveWith(demotedBook('Recovering'));
-  expect(book.spec.bootstrap?.recovery).toMatchObject({ orderBookName: 'west', uid: 'uid-west', standby: true });
+  expect(book.restoreFrom).toMatchObject({ orderBookName: 'west', uid: 'uid-west', standby: true });
+  expect(book.spec.bootstrap).toEqual(written.spec.bootstrap);
   expect(written).toEqual(demotedBook('Recovering'));
 });

@@ -4,8 +4,8 @@ import { ApiServerModel, createModelCluster, seededRandom, VirtualClock } from '
 import { expect, test } from 'vitest';
 import { cacheOf, contextOn } from '../testing/late-cache.ts';
 import { definitions } from '../testing/scenarios/definitions.ts';
-import { bookLabels } from './names.ts';
 import { observe, StorageClass } from './observe.ts';
+import { bookLabels } from './spec/names.ts';
 
 const key = { namespace: 'shop', name: 'a' };
 

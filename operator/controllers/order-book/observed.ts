@@ -6,7 +6,7 @@ import type { FleetView } from '../framework/fleet-permit.ts';
 import type { ChannelState } from '../framework/release-channel.ts';
 import type { WithPredecessor } from '../framework/remember-issued.ts';
 import type { ResourceQuota } from './file-journal/quota.ts';
-import type { BookState } from './transition/state.ts';
+import type { Transition } from './transition/transition.ts';
 
 /** The observed state from which an OrderBook's plan is computed. */
 export interface Observed extends WithPredecessor {
@@ -53,9 +53,13 @@ export interface Effective extends Observed {
 
 /** An OrderBook with the spec that its pods must run now, and the status that applies to their data. */
 export interface EffectiveBook extends OrderBook {
-  /** The stored state. Each step is recorded in the status before anything depends on it. */
-  readonly state: BookState;
+  /** The stored step of a restore in place or a demotion. */
+  readonly transition: Transition | undefined;
+  /** The backups from which the first member gets its data. Undefined if it starts empty. */
+  readonly restoreFrom: RestoreSource | undefined;
 }
+
+export type RestoreSource = NonNullable<OrderBook['spec']['bootstrap']>['recovery'];
 
 /** The observed objects that belong to an OrderBook's backups. */
 export interface ObservedBackup {

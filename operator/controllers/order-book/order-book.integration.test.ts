@@ -23,7 +23,7 @@ import { type Recording, readRecordings } from '../testing/previous-release/inst
 import { type RunningController, startController } from '../testing/start-controller.ts';
 import { orderBookController } from './controller.ts';
 import { ResourceQuota } from './file-journal/quota.ts';
-import { hasRaftSidecar } from './members/replication.ts';
+import { hasRaftSidecar } from './spec/previous-release.ts';
 
 // Runs the controller against a real API server and kube-controller-manager. The tests stand in for the kubelet, the
 // volume binder and the order book process.

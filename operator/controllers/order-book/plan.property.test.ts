@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { cases } from '../../../test-harness/tier.ts';
 import { plan } from './plan.ts';
-import { quantityBytes } from './quantity.ts';
+import { quantityBytes } from './spec/quantity.ts';
 import { images, limitsOf, publishTo, specOf, World } from './testing/world.ts';
 
 const steps = {

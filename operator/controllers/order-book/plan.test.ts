@@ -1,8 +1,8 @@
 import type { OrderBookSpec } from '@sluice/api';
 import { describe, expect, it } from 'vitest';
-import { podFailureOf } from './members/members.ts';
-import { published } from './publishing/publishing.ts';
-import { quantityBytes } from './quantity.ts';
+import { podFailureOf } from './members/pods.ts';
+import { quantityBytes } from './spec/quantity.ts';
+import { published } from './status/publishing.ts';
 import { publishTo, specOf, World } from './testing/world.ts';
 
 function settled(world = new World()): World {
@@ -312,6 +312,7 @@ it('scheduling and image failures are reported, but a container that is being cr
   expect(podFailureOf(pod({ containerStatuses: [{ ready: false, lastState: { terminated: killed } }] }))).toEqual({
     reason: 'MemberFails',
     message: 'A container of pod p exited with code 137: OOMKilled',
+    exitLine: 'OOMKilled',
   });
   const failed = { exitCode: 1, message: 'SLUICE_SYMBOL_CHANGED: Why.\n{"level":"info","msg":"stopped"}\n' };
   expect(podFailureOf(pod({ containerStatuses: [{ ready: false, lastState: { terminated: failed } }] }))?.message).toBe(

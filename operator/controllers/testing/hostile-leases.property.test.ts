@@ -1,7 +1,7 @@
 import type { Lease } from '@sluice/runtime';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { readReport } from '../order-book/members/members.ts';
+import { readReport } from '../order-book/members/leader-report.ts';
 import { readLedger } from '../sequence-counter/ledger/marks.ts';
 
 // The data that workloads publish in Leases is untrusted, because any client that may update a Lease can write it.

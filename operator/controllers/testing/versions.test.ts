@@ -5,10 +5,12 @@ import { ConfigMap, type KubeObject, type Lease, type PlannedApply, StatefulSet 
 import { describe, expect, test } from 'vitest';
 import { podTemplate } from '../app-deployment/template/pod-template.ts';
 import { sampleApp } from '../app-deployment/testing/samples.ts';
-import { readReport } from '../order-book/members/members.ts';
-import { childrenOf as childrenOfBook } from '../order-book/objects.ts';
-import { published } from '../order-book/publishing/publishing.ts';
-import { STEADY } from '../order-book/transition/state.ts';
+import { assess } from '../order-book/assess.ts';
+import { childrenOf as childrenOfBook } from '../order-book/children/all-children.ts';
+import { readReport } from '../order-book/members/leader-report.ts';
+import { step } from '../order-book/states/step.ts';
+import { published } from '../order-book/status/publishing.ts';
+import { effectiveWith } from '../order-book/testing/plans.ts';
 import { childrenOf as childrenOfCounter } from '../sequence-counter/children/objects.ts';
 import { readLedger } from '../sequence-counter/ledger/marks.ts';
 
@@ -46,17 +48,15 @@ describe.for(versions)('programs of $version', ({ version, orderBook, sequenceCo
   const book = resource('spot', orderBook.spec) as OrderBook;
 
   test('a book gets only settings that it knows', () => {
-    const settings = { image: '', templateStorage: { size: '2Gi' }, leader: 'spot-0' } as const;
-    const input = { ...settings, size: { members: 1, pods: 1 } };
-    const beside = {
-      backup: { live: undefined, isPaused: false, timeline: 1, requests: [] },
-      recovery: undefined,
-      leaseAnnotations: {},
+    const writtenFor = (one: OrderBook) => {
+      const model = assess(effectiveWith(one), 0);
+      const workload = { image: '', storage: { size: '2Gi' }, size: { members: 1, pods: 1 } };
+      return written(childrenOfBook(model, step(model).progress, workload));
     };
-    const { environment, probes, file } = written(childrenOfBook({ ...book, state: STEADY }, { ...input, ...beside }));
+    const { environment, probes, file } = writtenFor(book);
     // Only an order book without tokens gets the admin socket.
-    const anonymous = { ...book, spec: { ...book.spec, auth: { allowAnonymous: true } }, state: STEADY };
-    const { SLUICE_ADMIN_SOCKET } = written(childrenOfBook(anonymous, { ...input, ...beside })).environment;
+    const anonymous = { ...book, spec: { ...book.spec, auth: { allowAnonymous: true } } };
+    const { SLUICE_ADMIN_SOCKET } = writtenFor(anonymous).environment;
     expect({ ...environment, SLUICE_ADMIN_SOCKET }, advice(version)).toMatchObject(orderBook.environment);
     expect(probes, advice(version)).toEqual(orderBook.probes);
     // The match is exact, because an order book refuses to start with an unknown field.

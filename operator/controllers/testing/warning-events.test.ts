@@ -2,7 +2,7 @@ import { AppDeployment, OrderBook, SequenceCounter } from '@sluice/api';
 import { backupKeys, backupName, bookRequestKeys, reportKeys, variables } from '@sluice/contract';
 import { Event, keyOf, Pod, type Resource, rfc3339 } from '@sluice/runtime';
 import { expect, onTestFinished, test } from 'vitest';
-import { leaseName } from '../order-book/names.ts';
+import { leaseName } from '../order-book/spec/names.ts';
 import { backup } from '../order-book/testing/plans.ts';
 import { type HealthStates, startCluster } from './health-states.ts';
 

@@ -9,9 +9,8 @@ import {
   memberReport,
 } from '@sluice/contract';
 import type { Rejection } from '../../framework/acceptance.ts';
-import type { Observed } from '../observed.ts';
-import { decodeState } from '../transition/state.ts';
-import { storeOf, TARGET_FOLDER } from './backup-target.ts';
+import type { Effective, Observed } from '../observed.ts';
+import { storeOf, TARGET_FOLDER } from './target.ts';
 
 interface RunningTarget {
   readonly url: string;
@@ -19,14 +18,14 @@ interface RunningTarget {
 }
 
 /** Rejects a spec that leaves a backup target on which a standby or a replacement of the data depends. */
-export function targetChangeRejection(observed: Observed): Rejection | undefined {
+export function targetChangeRejection(observed: Effective): Rejection | undefined {
   const left = leftTarget(observed);
   if (left === undefined) return undefined;
   return transitionRejection(observed, left) ?? standbyRejection(observed, left);
 }
 
 /** Returns the URL of the object store that holds the order book's backups until its current target has a snapshot. */
-export function formerTargetOf(observed: Pick<Observed, 'book' | 'backup'>): string | undefined {
+export function formerTargetOf(observed: Observed): string | undefined {
   const { book, backup } = observed;
   const left = book.status?.backup === undefined ? undefined : leftTarget(observed)?.url;
   const url = left ?? backupDirectives.read(backup.lease).formerTarget;
@@ -34,7 +33,7 @@ export function formerTargetOf(observed: Pick<Observed, 'book' | 'backup'>): str
 }
 
 /** Returns the target that the backup pod uses, unless the spec still names it. */
-function leftTarget({ book, backup }: Pick<Observed, 'book' | 'backup'>): RunningTarget | undefined {
+function leftTarget({ book, backup }: Observed): RunningTarget | undefined {
   const env = backup.statefulSet?.spec?.template.spec?.containers.flatMap((container) => container.env ?? []) ?? [];
   const url = env.find(({ name }) => name === backupVariables.target)?.value;
   const endpoint = env.find(({ name }) => name === backupVariables.endpoint)?.value;
@@ -44,12 +43,12 @@ function leftTarget({ book, backup }: Pick<Observed, 'book' | 'backup'>): Runnin
 }
 
 /** The restore was tried in the earlier target, and the volumes must not be deleted for backups that nothing has checked. */
-function transitionRejection({ book }: Observed, { url }: RunningTarget): Rejection | undefined {
-  const state = decodeState(book.status);
+function transitionRejection({ book: { transition } }: Effective, { url }: RunningTarget): Rejection | undefined {
   // Every volume is mounted at the same path, which therefore does not show whether it has changed.
-  if (state.step === 'Steady' || url === TARGET_FOLDER) return undefined;
+  if (transition === undefined || url === TARGET_FOLDER) return undefined;
   // A demoted order book is `Recovering` for as long as it is a standby.
-  const isTried = state.type === 'Restore' ? state.step !== 'Checking' : state.step === 'DeletingVolumes';
+  const isTried =
+    transition.type === 'Restore' ? transition.step !== 'Checking' : transition.step === 'DeletingVolumes';
   if (!isTried) return undefined;
   const message = `The order book is replacing its data with the backups in ${url}. Set spec.backup.target back to ${url}, and change it after that has finished.`;
   return { reason: 'BackupTargetInUse', message };
@@ -76,9 +75,6 @@ function standbyRejection(observed: Observed, { url, endpoint }: RunningTarget):
 /** Whether the spec goes back to the former target from one that has no backups. */
 function isReturning({ book, backup }: Observed): boolean {
   const { formerTarget } = backupDirectives.read(backup.lease);
-  return (
-    book.status?.backup === undefined &&
-    formerTarget !== undefined &&
-    formerTarget === objectStoreUrl(book.spec.backup?.target)
-  );
+  const isFormerTarget = formerTarget !== undefined && formerTarget === objectStoreUrl(book.spec.backup?.target);
+  return isFormerTarget && book.status?.backup === undefined;
 }

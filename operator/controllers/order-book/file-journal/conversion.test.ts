@@ -3,8 +3,8 @@ import { FAULTS_KEY, leaderReport } from '@sluice/contract';
 import { keyOf, Lease, type Pod, Service, StatefulSet } from '@sluice/runtime';
 import { describe, expect, test } from 'vitest';
 import { type Recording, readRecordings, upgradeOperator } from '../../testing/previous-release/installation.ts';
-import { hasRaftSidecar } from '../members/replication.ts';
-import { leaseName } from '../names.ts';
+import { leaseName } from '../spec/names.ts';
+import { hasRaftSidecar } from '../spec/previous-release.ts';
 import { backup, bookWith, claimOf, createdSet, leaderLease, observedWith, planned } from '../testing/plans.ts';
 import { ResourceQuota } from './quota.ts';
 

@@ -3,11 +3,11 @@ import { hasPodSettings } from '../../children/platform.ts';
 import type { PodTemplate } from '../../children/pod-settings.ts';
 import { requestedImage } from '../../children/workload-container.ts';
 import type { Rejection } from '../../framework/acceptance.ts';
-import { hasRecoverContainer } from '../backup/recovery.ts';
-import { hasRaftSidecar } from '../members/replication.ts';
-import { matchesSpec } from '../objects.ts';
+import { hasRecoverContainer } from '../members/pods.ts';
 import type { Effective } from '../observed.ts';
-import { memberResources } from '../resources.ts';
+import { hasRaftSidecar } from '../spec/previous-release.ts';
+import { bookResources, sidecarResources } from '../spec/resources.ts';
+import { matchesSpec } from '../spec/settings.ts';
 import { quotaShortfall } from './quota.ts';
 
 // The operator builds only pod templates with the replicated log. A member that runs with a file journal keeps its
@@ -53,7 +53,7 @@ export function conversionRejection(observed: Effective, isRecovering: boolean):
 function quotaRejection({ book, statefulSet, pods, quotas = [] }: Effective): Rejection | undefined {
   const running = pods.flatMap(({ spec }: Pod) => spec?.containers ?? []).find(({ name }) => name === 'order-book');
   const shortfall = quotaShortfall(quotas, {
-    wanted: memberResources(book, statefulSet),
+    wanted: { book: bookResources(book), sidecar: sidecarResources(book, statefulSet) },
     released: running?.resources,
     priorityClassName: book.spec.pod?.priorityClassName ?? pods[0]?.spec?.priorityClassName,
   });

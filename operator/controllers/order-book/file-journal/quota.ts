@@ -63,11 +63,8 @@ export function quotaShortfall(quotas: readonly ResourceQuota[], replacement: Re
 }
 
 function isInScope({ spec }: ResourceQuota, priorityClassName: string | undefined): boolean {
-  const podScopes = {
-    NotTerminating: '',
-    NotBestEffort: '',
-    ...(priorityClassName && { PriorityClass: priorityClassName }),
-  };
+  const podScopes: Record<string, string> = { NotTerminating: '', NotBestEffort: '' };
+  if (priorityClassName) podScopes.PriorityClass = priorityClassName;
   const named = (spec?.scopes ?? []).map((scopeName) => ({ scopeName, operator: 'Exists' }));
   return [...named, ...(spec?.scopeSelector?.matchExpressions ?? [])].every(({ scopeName, ...requirement }) =>
     meetsRequirement({ key: scopeName, ...requirement }, podScopes),

@@ -1,6 +1,6 @@
 import { PersistentVolumeClaim } from '@sluice/runtime';
 import { describe, expect, test } from 'vitest';
-import { quantityBytes } from '../quantity.ts';
+import { quantityBytes } from '../spec/quantity.ts';
 import { followRemedy } from '../testing/sites/remedies.ts';
 import { startSites } from '../testing/sites/scenario.ts';
 import type { Site } from '../testing/sites/site.ts';

@@ -1,8 +1,9 @@
-import { memberReport, ordinalOf } from '@sluice/contract';
+import { memberReport } from '@sluice/contract';
 import type { Lease } from '@sluice/runtime';
-import type { Explanation } from '../lifecycle/explanation.ts';
-import { claimName, leaseName } from '../names.ts';
+import type { Explanation } from '../../framework/checks.ts';
 import type { Observed } from '../observed.ts';
+import { claimName, leaseName } from '../spec/names.ts';
+import { named } from './pods.ts';
 
 /** Whether the member has found that its volume holds another log than that of its order book. */
 export function hasForeignLog(member: Lease): boolean {
@@ -19,10 +20,10 @@ export function foreignVolumes({ book, members, pods }: Observed): Explanation |
   const foreign = members
     .filter(hasForeignLog)
     .map(({ metadata }) => metadata.name)
-    .filter((pod) => pods.some(({ metadata }) => metadata.name === pod))
+    .filter((pod) => named(pods, pod) !== undefined)
     .toSorted();
   if (foreign.length === 0) return undefined;
-  const claims = foreign.map((pod) => claimName(name, ordinalOf(name, pod) ?? 0));
+  const claims = foreign.map(claimName);
   const objects = [...claims.map((claim) => `pvc/${claim}`), ...foreign.map((pod) => `pod/${pod}`)];
   const sentences = [
     `The log on ${claims.join(', ')} is not that of this order book, for example because an earlier one of the same name left it behind. A member on such a volume neither votes nor serves.`,

@@ -1,5 +1,6 @@
 import type { OrderBook } from '@sluice/api';
 import { KubeApiError, Node, type Pod, type ReconcileContext } from '@sluice/runtime';
+import { HOSTNAME_LABEL } from './spread.ts';
 
 /** The cache replaces a pod's object whenever the pod changes, so a steady member costs no request. */
 const nodeLabels = new WeakMap<Pod, Readonly<Record<string, string>>>();
@@ -19,7 +20,7 @@ export async function observeDomains(
     const name = pod.spec?.nodeName;
     if (name === undefined) continue;
     const labels = nodeLabels.get(pod) ??
-      (await readLabels(ctx, name)) ?? { ...pod.metadata.labels, 'kubernetes.io/hostname': name };
+      (await readLabels(ctx, name)) ?? { ...pod.metadata.labels, [HOSTNAME_LABEL]: name };
     nodeLabels.set(pod, labels);
     const domain = labels[spec.spread.topologyKey];
     if (domain !== undefined) domains.set(pod.metadata.name, domain);

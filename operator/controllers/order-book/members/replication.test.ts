@@ -2,10 +2,11 @@ import type { OrderBook } from '@sluice/api';
 import { quorumKeys } from '@sluice/contract';
 import type { Lease, Pod, StatefulSet } from '@sluice/runtime';
 import { describe, expect, it } from 'vitest';
-import { eventsOf } from '../events.ts';
 import { plan } from '../plan.ts';
+import { diverged } from '../status/conditions.ts';
+import { eventsOf } from '../status/events.ts';
 import { specOf, World } from '../testing/world.ts';
-import { diverged, sizeOf } from './replication.ts';
+import { sizeOf } from './scaling.ts';
 
 const book = (replicas: number, more: Partial<OrderBook['spec']> = {}): OrderBook => ({
   apiVersion: 'sluice.dev/v1alpha1',
@@ -57,9 +58,9 @@ it('a diverged member is reported in the Diverged condition', () => {
 
 it('a leader change emits an event, but the first leader does not', () => {
   const led = (leader: string): OrderBook => ({ ...book(3), status: { leader } });
-  expect(eventsOf(book(3), { leader: 'spot-0' }, { isRollingOut: false })).toEqual([]);
-  expect(eventsOf(led('spot-0'), { leader: 'spot-0' }, { isRollingOut: false })).toEqual([]);
-  expect(eventsOf(led('spot-0'), { leader: 'spot-1' }, { isRollingOut: false })).toMatchObject([
+  expect(eventsOf(book(3), { leader: 'spot-0' }, false)).toEqual([]);
+  expect(eventsOf(led('spot-0'), { leader: 'spot-0' }, false)).toEqual([]);
+  expect(eventsOf(led('spot-0'), { leader: 'spot-1' }, false)).toMatchObject([
     { type: 'Normal', reason: 'LeaderChanged', note: 'The leader changed from spot-0 to spot-1.' },
   ]);
 });

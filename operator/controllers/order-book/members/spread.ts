@@ -1,20 +1,24 @@
 import type { OrderBook } from '@sluice/api';
-import { MAX_VOTERS, ordinalOf } from '@sluice/contract';
+import { leaderReport, MAX_VOTERS } from '@sluice/contract';
 import type { ConditionInput, Pod, StatefulSet } from '@sluice/runtime';
+import type { PodSpec } from '../../children/pod-settings.ts';
 import type { Rejection } from '../../framework/acceptance.ts';
 import { truncateMessage } from '../../sanitize-text.ts';
-import { bookLabels, claimName } from '../names.ts';
 import type { Effective } from '../observed.ts';
-import { runsPreviousRelease } from '../previous-release.ts';
-import { podFailureOf, TOPOLOGY_LABELS } from './members.ts';
-import { votersOf } from './replication.ts';
+import { bookLabels, claimName } from '../spec/names.ts';
+import { runsPreviousRelease } from '../spec/previous-release.ts';
+import { named, schedulingFailureOf } from './pods.ts';
 
 // Keeps the members of a replicated OrderBook apart, and reports when they are not.
 
-type PodSpec = NonNullable<Pod['spec']>;
 type Constraint = NonNullable<PodSpec['topologySpreadConstraints']>[number];
 
-const HOSTNAME_LABEL = 'kubernetes.io/hostname';
+/** Node topology labels, which Kubernetes 1.35 and later copies to pods. */
+export const TOPOLOGY_LABELS = {
+  region: 'topology.kubernetes.io/region',
+  zone: 'topology.kubernetes.io/zone',
+} as const;
+export const HOSTNAME_LABEL = 'kubernetes.io/hostname';
 
 /** With fewer domains, the scheduler puts one member into each. With as many, an even spread gives none a quorum. */
 const MIN_DOMAINS = 3;
@@ -55,12 +59,12 @@ export function mayShareNodes(observed: Effective, isUnchanged: boolean, nowMs: 
 }
 
 /** Returns how much longer a member may be kept from its volume by the spreading, or undefined if none is. */
-export function relaxInMs({ book, pods, claims }: Effective, nowMs: number): number | undefined {
-  const { name } = book.metadata;
+export function relaxInMs({ pods, claims }: Effective, nowMs: number): number | undefined {
   const delays = pods.flatMap((pod) => {
-    const volume = claimName(name, ordinalOf(name, pod.metadata.name) ?? 0);
-    const isBound = claims.some(({ metadata, spec }) => metadata.name === volume && spec?.volumeName !== undefined);
-    if (!isBound || podFailureOf(pod)?.message.includes('pod topology spread constraints') !== true) return [];
+    const isBound = named(claims, claimName(pod.metadata.name))?.spec?.volumeName !== undefined;
+    // The scheduler names the failed constraint only in its message.
+    const isKeptApart = schedulingFailureOf(pod)?.message?.includes('pod topology spread constraints') === true;
+    if (!isBound || !isKeptApart) return [];
     return [Math.max(0, Date.parse(pod.metadata.creationTimestamp ?? '') + RELAX_AFTER_MS - nowMs)];
   });
   return delays.length === 0 ? undefined : Math.min(...delays);
@@ -112,7 +116,7 @@ function quorumInOneDomain({ book, pods, lease, domains = new Map() }: Effective
   const { spread, replicas } = book.spec;
   if (spread === undefined) return undefined;
   const type = 'MembersSpread';
-  const voterNames = replicas > MAX_VOTERS ? votersOf(lease) : pods.map(nameOf);
+  const voterNames = replicas > MAX_VOTERS ? (leaderReport.read(lease).voters ?? []) : pods.map(nameOf);
   const voters = pods.filter((pod) => pod.spec?.nodeName !== undefined && voterNames.includes(nameOf(pod)));
   const quorum = Math.floor(Math.min(replicas, MAX_VOTERS) / 2) + 1;
   for (const [domain, members] of Map.groupBy(voters.map(nameOf).toSorted(), (name) => domains.get(name))) {

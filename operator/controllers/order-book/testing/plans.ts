@@ -8,9 +8,9 @@ import {
   type StatefulSet,
 } from '@sluice/runtime';
 import { effectiveOf } from '../effective.ts';
-import { bookLabels } from '../names.ts';
 import type { Effective, Observed } from '../observed.ts';
 import { plan } from '../plan.ts';
+import { bookLabels } from '../spec/names.ts';
 import { noBackup } from './no-backup.ts';
 import { images, specOf } from './world.ts';
 

@@ -14,7 +14,7 @@ import { runningStatus } from '../../testing/cluster/pod-lifecycle.ts';
 import type { BookPlan } from '../effects.ts';
 import type { Observed } from '../observed.ts';
 import { plan } from '../plan.ts';
-import { quantityBytes } from '../quantity.ts';
+import { quantityBytes } from '../spec/quantity.ts';
 import { claimsToExpand } from '../volumes/claims.ts';
 import { noBackup } from './no-backup.ts';
 

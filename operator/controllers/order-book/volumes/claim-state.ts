@@ -1,11 +1,10 @@
 import type { PersistentVolumeClaim } from '@sluice/runtime';
-import { quantityBytes } from '../quantity.ts';
+import { VELERO_RESTORE_LABEL } from '../members/predecessor.ts';
+import { MEBIBYTE, quantityBytes } from '../spec/quantity.ts';
 
 // Reads what the volume binder, the CSI resizer and the kubelet report on a PersistentVolumeClaim.
 
 export type ClaimLike = Pick<PersistentVolumeClaim, 'spec'>;
-
-export const MEBIBYTE = 2 ** 20;
 
 export function requestedBytes(claim: ClaimLike | undefined): number {
   return quantityBytes(claim?.spec?.resources?.requests?.storage ?? '0') ?? 0;
@@ -32,14 +31,8 @@ export function isPending({ status }: PersistentVolumeClaim): boolean {
 export function isNeverBound(claim: PersistentVolumeClaim): boolean {
   const { metadata, spec = {} } = claim;
   const wasBound = capacityBytes(claim) > 0 || metadata.annotations?.['pv.kubernetes.io/bind-completed'] !== undefined;
-  const sources = [
-    spec.volumeName,
-    spec.selector,
-    spec.dataSource,
-    spec.dataSourceRef,
-    metadata.labels?.['velero.io/restore-name'],
-  ];
-  return isPending(claim) && !wasBound && !sources.some(Boolean);
+  const hasSource = [spec.volumeName, spec.selector, spec.dataSource, spec.dataSourceRef].some(Boolean);
+  return isPending(claim) && !wasBound && !hasSource && !metadata.labels?.[VELERO_RESTORE_LABEL];
 }
 
 export function isExpanding(claim: PersistentVolumeClaim): boolean {

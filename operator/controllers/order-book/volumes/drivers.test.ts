@@ -11,7 +11,7 @@ import { definitions } from '../../testing/scenarios/definitions.ts';
 import { startInMemory } from '../../testing/start-in-memory.ts';
 import { orderBookController } from '../controller.ts';
 import { StorageClass } from '../observe.ts';
-import { quantityBytes } from '../quantity.ts';
+import { quantityBytes } from '../spec/quantity.ts';
 import { images, specOf } from '../testing/world.ts';
 
 // The real controller with one member, on the simulated storage drivers.

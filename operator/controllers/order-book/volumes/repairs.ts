@@ -1,17 +1,26 @@
 import { claimRecords, leaderDirectives, leaderReport, podRequests } from '@sluice/contract';
-import { controllerOf, isOwn, PersistentVolumeClaim, type PlannedDelete, Pod, type StatefulSet } from '@sluice/runtime';
+import { isOwn, type PersistentVolumeClaim, type PlannedDelete, type Pod, type StatefulSet } from '@sluice/runtime';
 import { readySinceMs } from '../../children/pod-ready.ts';
 import { outdatedPods } from '../../children/stateful-set-update.ts';
-import { isRecovering } from '../backup/recovery.ts';
-import { isServing, podFailureOf } from '../members/members.ts';
-import { bookLabels } from '../names.ts';
+import type { Model } from '../assess.ts';
+import {
+  controlledPods,
+  createdMs,
+  isRecovering,
+  isServing,
+  isTerminating,
+  named,
+  podDeletion,
+  podFailureOf,
+} from '../members/pods.ts';
 import type { Effective } from '../observed.ts';
-import { quantityBytes } from '../quantity.ts';
+import { claimName } from '../spec/names.ts';
+import { quantityBytes } from '../spec/quantity.ts';
 import { isNeverBound, requestedBytes, resizePendingSinceMs } from './claim-state.ts';
-import { claimOfPod, claimsInUse, TEMPLATE_ANNOTATION } from './claims.ts';
-import { leastSize } from './least-size.ts';
-import { claimsToReplace, hasCurrentClaimTemplate, isDispensable } from './replacement.ts';
-import { classOfNewClaims } from './storage-class.ts';
+import { classOfNewClaims, hasCurrentClaimTemplate, TEMPLATE_ANNOTATION } from './claim-template.ts';
+import { belongsThrough, claimDeletion, claimsInUse } from './claims.ts';
+import { leastSize } from './growth.ts';
+import { claimsToReplace, isDispensable } from './replacement.ts';
 
 /** Most drivers resize a mounted filesystem. The kubelet gets this long to do so before the pod is restarted. */
 const ONLINE_RESIZE_MS = 180_000;
@@ -22,25 +31,22 @@ const WAIT_FOR_CLASS_MS = 30_000;
 
 /**
  * Returns the deletions that let the volumes follow the spec without discarding data: outdated claims that never had a
- * volume together with their pods, or else one pod whose filesystem waits for a restart. `leader` is a pod name.
+ * volume together with their pods, or else one pod whose filesystem waits for a restart.
  */
-export function volumeRepairs(observed: Effective, leader: string, nowMs: number): PlannedDelete[] {
-  const { book, statefulSet } = observed;
-  if (statefulSet === undefined) return [];
-  const pods = observed.pods.filter((pod) => controllerOf(pod)?.uid === statefulSet.metadata.uid);
-  const belongs = { through: statefulSet, labels: bookLabels(book.metadata.name) };
-  const removePod = (object: Pod): PlannedDelete => ({ resource: Pod, object, belongs: { through: statefulSet } });
-  const replacements = outdatedUnboundClaims(observed, statefulSet).flatMap((claim): PlannedDelete[] => {
-    const pod = observed.pods.find(({ metadata }) => claimOfPod([claim], metadata.name) !== undefined);
+export function volumeRepairs(model: Model, statefulSet: StatefulSet): PlannedDelete[] {
+  const { book, pods } = model;
+  const replacements = outdatedUnboundClaims(model, statefulSet).flatMap((claim) => {
+    const pod = pods.find(({ metadata }) => claimName(metadata.name) === claim.metadata.name);
     // A recreated StatefulSet must first adopt the pod.
-    if (!isOwn(book, claim, belongs) || (pod !== undefined && !pods.includes(pod))) return [];
+    const isOrphaned = pod !== undefined && !controlledPods(model).includes(pod);
+    if (isOrphaned || !isOwn(book, claim, belongsThrough(statefulSet, book))) return [];
     // The claim comes first. If it was bound after it was observed, its precondition fails and the pod is kept.
-    const removeClaim = { resource: PersistentVolumeClaim, object: claim, belongs };
-    return pod === undefined ? [removeClaim] : [removeClaim, removePod(pod)];
+    const removeClaim = claimDeletion(claim, statefulSet, book);
+    return pod === undefined ? [removeClaim] : [removeClaim, podDeletion(pod, statefulSet)];
   });
   if (replacements.length > 0) return replacements;
-  const pod = nextToRestart({ ...observed, pods }, statefulSet, leader, nowMs);
-  return pod === undefined ? [] : [removePod(pod)];
+  const pod = nextToRestart(model, statefulSet);
+  return pod === undefined ? [] : [podDeletion(pod, statefulSet)];
 }
 
 /** Returns when to reconcile again for what triggers no watch event: time, Lease renewals and a new StorageClass. */
@@ -63,50 +69,46 @@ function outdatedUnboundClaims(observed: Effective, statefulSet: StatefulSet): P
     // The name of the default class is unknown, so a claim from a replaced template may have another one.
     const hasOtherClass = wantedClass === undefined ? wasRecreated : claim.spec?.storageClassName !== wantedClass;
     const hasOtherSize = requestedBytes(claim) !== quantityBytes(leastSize(observed) ?? book.spec.storage.size);
-    const isRemovable = isNeverBound(claim) && claim.metadata.deletionTimestamp === undefined;
-    return isRemovable && isEarlier && (hasOtherClass || hasOtherSize);
+    return isNeverBound(claim) && !isTerminating(claim) && isEarlier && (hasOtherClass || hasOtherSize);
   });
 }
 
 /** Returns the pod to restart for a pending filesystem resize: once per resize, and followers first. */
-function nextToRestart(observed: Effective, statefulSet: StatefulSet, leader: string, nowMs: number): Pod | undefined {
-  const { book, pods, claims } = observed;
-  if (book.state.step !== 'Steady' && book.state.step !== 'Recovering') return undefined;
-  if (pods.some(({ metadata }) => metadata.deletionTimestamp !== undefined)) return undefined;
+function nextToRestart(model: Model, statefulSet: StatefulSet): Pod | undefined {
+  const { book, claims, report, nowMs } = model;
+  const pods = controlledPods(model);
+  const isTransitioning = book.transition !== undefined && book.transition.step !== 'Recovering';
+  if (isTransitioning || pods.some(isTerminating)) return undefined;
   const waiting = pods.filter((pod) => {
-    const claim = claimOfPod(claims, pod.metadata.name);
+    const claim = named(claims, claimName(pod.metadata.name));
     // Only a resize that the operator requested restarts a pod.
     const sinceMs = claim && claimRecords.read(claim).isResized ? resizePendingSinceMs(claim) : undefined;
     return sinceMs !== undefined && createdMs(pod) <= sinceMs && nowMs - sinceMs >= ONLINE_RESIZE_MS;
   });
   // Restarting a failing member or a standby disrupts no client, and a full volume may be why it fails.
-  const isStandby = (pod: Pod): boolean => isIdleStandby(observed) && isRecovering(pod);
+  const isStandby = (pod: Pod): boolean => isIdleStandby(model) && isRecovering(pod);
   const idle = waiting.find((pod) => !isServing(pod) && (podFailureOf(pod) !== undefined || isStandby(pod)));
   if (idle !== undefined) return idle;
-  const target = waiting.find(({ metadata }) => metadata.name !== leader) ?? waiting[0];
-  if (target === undefined || !isSettled(observed, statefulSet, nowMs)) return undefined;
-  return pods.length === 1 || isDispensable(observed, target, nowMs) ? target : undefined;
+  const target = waiting.find(({ metadata }) => metadata.name !== report?.holder) ?? waiting[0];
+  if (target === undefined || !isSettled(model, statefulSet, pods)) return undefined;
+  return pods.length === 1 || isDispensable(model, target) ? target : undefined;
 }
 
 /** A restart during a promotion would prolong the outage, because the wait for the fence timeout starts again. */
 function isIdleStandby({ book, lease }: Effective): boolean {
   const isPromoting = leaderDirectives.read(lease).promote !== undefined || leaderReport.read(lease).standby?.hasFence;
-  return book.spec.bootstrap?.recovery.standby === true && isPromoting !== true;
+  return book.restoreFrom?.standby === true && isPromoting !== true;
 }
 
 /** Whether all members serve, and no update, scaling or volume replacement is about to stop one. */
-function isSettled(observed: Effective, statefulSet: StatefulSet, nowMs: number): boolean {
-  const { book, pods } = observed;
+function isSettled(model: Model, statefulSet: StatefulSet, pods: readonly Pod[]): boolean {
+  const { book, nowMs } = model;
   const isAvailable = (pod: Pod): boolean => isServing(pod) && nowMs - (readySinceMs(pod) ?? 0) >= MIN_READY_MS;
-  const isReplacing = claimsToReplace(observed).length > 0 || pods.some((pod) => podRequests.read(pod).reclone);
+  const isReplacing = claimsToReplace(model).length > 0 || pods.some((pod) => podRequests.read(pod).reclone);
   return (
     pods.length === book.spec.replicas &&
     pods.every(isAvailable) &&
     outdatedPods(statefulSet, pods).length === 0 &&
     (pods.length === 1 || !isReplacing)
   );
-}
-
-function createdMs({ metadata }: Pod | PersistentVolumeClaim | StatefulSet): number {
-  return Date.parse(metadata.creationTimestamp ?? '');
 }

@@ -38,7 +38,7 @@ async function campaign(first: number, runs: number, wanted: readonly KindName[]
   await Promise.all(Array.from({ length: WORKERS }, () => work(seeds, isLifecycle, onResult)));
   if (tally.failedSeeds.length === 0) step.done(tally.progress(runs));
   else step.fail(tally.progress(runs));
-  process.stdout.write(isLifecycle ? tally.coverage(lifecycleGoals) : tally.report());
+  process.stdout.write(isLifecycle ? tally.coverage(lifecycleGoals()) : tally.report());
   return tally.failedSeeds.length === 0 ? 0 : 1;
 }
 

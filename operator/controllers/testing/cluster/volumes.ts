@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { keyOf, PersistentVolumeClaim, Pod, rfc3339 } from '@sluice/runtime';
 import { StorageClass } from '../../order-book/observe.ts';
-import { quantityBytes } from '../../order-book/quantity.ts';
+import { quantityBytes } from '../../order-book/spec/quantity.ts';
 import { capacityBytes, requestedBytes } from '../../order-book/volumes/claim-state.ts';
 import type { Part, PartInput } from './part.ts';
 

@@ -3,8 +3,8 @@ import { controllerOf, Lease, PersistentVolumeClaim, Pod, Service, StatefulSet }
 import type { Stage, Write } from '@sluice/runtime/testing';
 import { maximalOrderBook } from '../../../api/testing/maximal-specs.ts';
 import { orderBookController } from '../../order-book/controller.ts';
-import { readReport } from '../../order-book/members/members.ts';
-import { claimName, leaseName } from '../../order-book/names.ts';
+import { readReport } from '../../order-book/members/leader-report.ts';
+import { claimName, leaseName } from '../../order-book/spec/names.ts';
 import { type BookPrograms, bookPrograms } from '../cluster/book-programs.ts';
 import { type Act, type KindUnderTest, statefulChildren, statefulNames } from './build.ts';
 import { catalog } from './catalog.ts';
@@ -49,7 +49,7 @@ export const orderBooks: KindUnderTest<BookPrograms> = {
     { resource: Lease, name: leaseKey.name },
     { resource: Service, name: leaseKey.name },
     { resource: Service, name: `${subjectKey.name}-members` },
-    { resource: PersistentVolumeClaim, name: claimName(subjectKey.name, 0) },
+    { resource: PersistentVolumeClaim, name: claimName(`${subjectKey.name}-0`) },
   ],
   forbids: () => guardVolumes(),
   destroys: ({ resource, after }) =>

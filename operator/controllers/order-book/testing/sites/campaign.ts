@@ -1,6 +1,7 @@
 import { hash } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { bookPhases } from '@sluice/api';
 import type { Verdict } from '@sluice/runtime/testing';
-import { phaseRules } from '../../lifecycle/phases.ts';
 import { play } from './play.ts';
 import { describeScript, scriptOf, shrink } from './script.ts';
 
@@ -9,11 +10,11 @@ export interface LifecycleVerdict extends Verdict {
   readonly reached: readonly string[];
 }
 
-/** Every phase, and every transition in the manual's state diagram. */
-export const lifecycleGoals: readonly string[] = phaseRules.flatMap(({ phase, next }) => [
-  phase,
-  ...Object.keys(next).map((following) => `${phase} -> ${following}`),
-]);
+/** Returns every phase, and every transition in the manual's state diagram. */
+export function lifecycleGoals(): string[] {
+  const page = readFileSync(new URL('../../../../../docs/order-book/lifecycle.md', import.meta.url), 'utf8');
+  return [...bookPhases, ...Array.from(page.matchAll(/(\w+) --> (\w+)/g), ([, from, to]) => `${from} -> ${to}`)];
+}
 
 /** Runs the script of `seed`. If it fails, the verdict describes the shortest script that breaks the same assertion. */
 export async function runLifecycle(seed: number): Promise<LifecycleVerdict> {

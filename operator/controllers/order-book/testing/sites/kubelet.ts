@@ -1,6 +1,6 @@
 import { keyOf, PersistentVolumeClaim, Pod, rfc3339 } from '@sluice/runtime';
 import type { Part } from '../../../testing/cluster/part.ts';
-import { RECOVER_CONTAINER } from '../../backup/recovery.ts';
+import { RECOVER_CONTAINER } from '../../members/pods.ts';
 import { backupProgram, recoverProgram } from './backup-programs.ts';
 import type { Host } from './host.ts';
 import { MemberProgram } from './member-program.ts';

@@ -17,7 +17,7 @@ import { checkSymbols, configuration } from '../../../../../workloads/order-book
 import { DataGuard } from '../../../../../workloads/order-book/service/data-guard.ts';
 import { LeaderLease } from '../../../../../workloads/order-book/service/leader-lease.ts';
 import { type BookConfig, parseSymbols } from '../../../../../workloads/order-book/service/symbols.ts';
-import { quantityBytes } from '../../quantity.ts';
+import { quantityBytes } from '../../spec/quantity.ts';
 import { BOOK } from './host.ts';
 import { silentLog as log, type Process, type Program } from './process.ts';
 import type { Volume } from './raft.ts';

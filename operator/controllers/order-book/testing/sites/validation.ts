@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { Environment } from '@marcbachmann/cel-js';
 import { definitions } from '../../../testing/scenarios/definitions.ts';
-import { quantityBytes } from '../../quantity.ts';
+import { quantityBytes } from '../../spec/quantity.ts';
 
 // Evaluates the CEL rules of the OrderBook CRD, which the in-memory API server skips, so that the simulated user can make
 // only the edits that a real API server accepts.

@@ -1,0 +1,101 @@
+import { posix } from 'node:path';
+import { type OrderBook, objectStoreUrl } from '@sluice/api';
+import {
+  backupReport,
+  bookRequests,
+  type HistoryChoice,
+  leaderReport,
+  memberReport,
+  type OwnershipConflict,
+} from '@sluice/contract';
+import type { Explanation } from '../../framework/checks.ts';
+import { truncateMessage } from '../../sanitize-text.ts';
+import { readReport } from '../members/leader-report.ts';
+import type { Effective, EffectiveBook, Observed } from '../observed.ts';
+
+// The backup pod decides whether an order book may start; see workloads/order-book/backup/ownership. The operator reports
+// a conflict, and carries out or relays the user's choice.
+
+/** Returns the conflict for which the backup pod clears no member. */
+export function conflictOf({ book, lease, members, backup }: Observed): OwnershipConflict | undefined {
+  const { conflict } = backupReport.read(backup.lease);
+  if (book.spec.backup === undefined || conflict?.type !== 'EarlierHistory') return book.spec.backup && conflict;
+  if (conflict.data !== undefined) return conflict;
+  // A choice deletes the volumes, so the members must report that they have never accepted a command. A fenced order book
+  // that has lost all commands cannot report that, and cannot be demoted either.
+  const { found, fencedLocation } = leaderReport.read(lease);
+  const answers = members.map((lease) => memberReport.read(lease).hasOwnData);
+  const isEmpty = answers.includes(false) || (found?.sequence === 0n && fencedLocation !== undefined);
+  return isEmpty && !answers.includes(true) ? conflict : undefined;
+}
+
+/** Returns the user's choice if it responds to the current conflict, and that conflict allows it. */
+export function currentChoice(observed: Observed): (HistoryChoice & { readonly folder: string }) | undefined {
+  const conflict = conflictOf(observed);
+  const choice = bookRequests.read(observed.book).earlierHistory;
+  if (conflict === undefined || choice === undefined) return undefined;
+  const chosen = [conflict, ...(conflict.others ?? [])].find(({ folder }) => posix.basename(folder) === choice.uid);
+  const isAllowed =
+    chosen !== undefined && actionsFor(observed, { ...conflict, lastTime: chosen.lastTime }).includes(choice.action);
+  return isAllowed ? { ...choice, folder: chosen.folder } : undefined;
+}
+
+/** Returns the UID of the history that the user has chosen not to continue, or `ANY_HISTORY`. */
+export function ignoredHistoryOf(book: EffectiveBook): string | undefined {
+  const choice = bookRequests.read(book).earlierHistory;
+  return choice?.action === 'new' ? choice.uid : undefined;
+}
+
+/** Whether the order book is a standby only until it has taken over the history that the user has chosen to restore. */
+export function takesOver(book: EffectiveBook): boolean {
+  const choice = bookRequests.read(book).earlierHistory;
+  if (book.transition?.step !== 'Recovering' || choice?.action !== 'restore') return false;
+  return choice.uid === posix.basename(book.transition.source.folder);
+}
+
+export function explainConflict(observed: Effective, conflict: OwnershipConflict): Explanation {
+  const { type, folder, lastTime, isLive, data } = conflict;
+  const { name, namespace } = observed.book.metadata;
+  const key = bookRequests.keyOf('earlierHistory');
+  const command = (action: HistoryChoice['action']): string =>
+    `kubectl -n ${namespace} annotate ob ${name} --overwrite ${key}=${action}/${posix.basename(folder)}`;
+  if (type === 'HistoryLost') {
+    const undo = undoCommand(observed.book, readReport(observed.lease)?.sequence ?? '<last command>');
+    const message = `The order book rejects commands, because a standby has followed ${folder}, and the backup target no longer has that history or its ownership record. Check that spec.backup.target is unchanged. If the standby was promoted, delete this order book and its PersistentVolumeClaims, and recreate it as a standby. If it was not, delete the standby and run: ${command('new')}\nTo undo the promotion of an order book that no longer exists, run: ${undo}`;
+    return { reason: type, message: truncateMessage(message) };
+  }
+  const start = observed.book.restoreFrom === undefined ? 'start empty' : 'start from spec.bootstrap';
+  const offers = {
+    restore: 'To continue it here, if its order book is stopped for good',
+    standby: 'To follow it as a standby',
+    new: `To ${data === undefined ? start : 'keep the data on the volumes'} anyway, which issues the same IDs again`,
+  };
+  const cause =
+    data === 'Behind' ? 'its volumes end before their backups do' : 'its name has another history in the backup target';
+  const state =
+    lastTime === undefined ? 'which has no backups there that can be continued' : `last backed up at ${lastTime}`;
+  const writer = isLive === true ? ' Its order book was running within the last minute.' : '';
+  const found = `The order book accepts no orders, because ${cause}: ${folder}, ${state}.${writer}`;
+  // The standby would refuse to take over a live history.
+  const actions = actionsFor(observed, conflict).filter((action) => action !== 'restore' || isLive !== true);
+  const choices = actions.map((action) => `${offers[action]}: ${command(action)}`);
+  if (data === 'Unrelated')
+    choices.unshift(
+      'To give up the data on the volumes, delete this order book and its PersistentVolumeClaims, and apply its manifest again to choose a history.',
+    );
+  const others = (conflict.others ?? []).map(
+    (one) => `${posix.basename(one.folder)} (${one.lastTime ?? 'no backups'})`,
+  );
+  if (others.length > 0) choices.push(`You can also name an unrelated history: ${others.join(', ')}`);
+  return { reason: type, message: truncateMessage([found, ...choices].join('\n')) };
+}
+
+export function undoCommand({ metadata: { name, namespace } }: OrderBook, sequence: string): string {
+  return `kubectl sluice backup restore ${name} -n ${namespace} --in-place --to-sequence ${sequence} --force`;
+}
+
+function actionsFor({ book }: Observed, { type, lastTime, data }: OwnershipConflict): HistoryChoice['action'][] {
+  // The other choices delete the volumes, which must hold nothing that the backups lack.
+  if (type === 'HistoryLost' || lastTime === undefined || data === 'Unrelated') return ['new'];
+  return objectStoreUrl(book.spec.backup?.target) === undefined ? ['restore', 'new'] : ['restore', 'standby', 'new'];
+}

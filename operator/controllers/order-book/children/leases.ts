@@ -1,0 +1,97 @@
+import type { OrderBook } from '@sluice/api';
+import { backupDirectives, backupName, bookRequests, leaderDirectives, type ValuesOf } from '@sluice/contract';
+import type { PlannedApply } from '@sluice/runtime';
+import { emptyLease } from '../../children/identity.ts';
+import type { Model } from '../assess.ts';
+import { keptSnapshots, pendingRequests } from '../backup/backup-resources.ts';
+import { ignoredHistoryOf } from '../backup/history-conflict.ts';
+import { formerTargetOf } from '../backup/target-change.ts';
+import { named } from '../members/pods.ts';
+import type { Size } from '../members/scaling.ts';
+import type { EffectiveBook } from '../observed.ts';
+import { bookChild, historyUid, leaseName, memberLeaseNames } from '../spec/names.ts';
+import type { Progress } from '../states/state.ts';
+import { isCommitted } from '../transition/transition.ts';
+import { restoreCheckOf } from '../transition/trial-restore.ts';
+
+// The operator creates the Leases, and gives the pods its directives in their annotations.
+
+export function leaderLease(model: Model, { data, standby }: Progress, size: Size): PlannedApply {
+  const { book, backup, nodes } = model;
+  const isBackupRemoved = book.spec.backup === undefined && backup.statefulSet !== undefined;
+  const directives = leaderDirectives.write({
+    ...memberSettings(book, size),
+    isBackupRemoved: isBackupRemoved || undefined,
+    ...data.directives,
+    ...standby?.directives,
+    suspects: nodes.suspectPods,
+    pause: pauseOf(book),
+  });
+  return leaseOf(book, leaseName(book.metadata.name), directives);
+}
+
+export function backupLease(model: Model, { data }: Progress): PlannedApply {
+  const { book, backup } = model;
+  const requests = pendingRequests(backup.resources);
+  const directives = backupDirectives.write({
+    ...ownershipDirectives(book),
+    formerTarget: formerTargetOf(model),
+    keptSnapshots: keptSnapshots(model, historyUid(book, data.timeline)),
+    requests: requests.length === 0 ? undefined : requests,
+  });
+  return leaseOf(book, backupName(book.metadata.name), directives);
+}
+
+/**
+ * Recreates the missing Leases of an order book with backups whose spec is rejected, because a member sees a fence only
+ * through them. The last accepted settings come from their copy on the StatefulSet.
+ */
+export function lostLeases({ book, statefulSet, lease, members, backup }: Model, { data }: Progress): PlannedApply[] {
+  if (book.transition?.step === 'DeletingVolumes') return [];
+  const { name } = book.metadata;
+  const lost: PlannedApply[] = [];
+  if (backup.lease === undefined && backup.statefulSet?.spec?.replicas === 1)
+    lost.push(leaseOf(book, backupName(name), backupDirectives.write(ownershipDirectives(book))));
+  const settings = leaderDirectives.read(statefulSet);
+  if (settings.backupLease === undefined) return lost;
+  const directives = leaderDirectives.write({ ...settings, ...data.directives, pause: pauseOf(book) });
+  if (lease === undefined) lost.push(leaseOf(book, leaseName(name), directives));
+  for (const member of memberLeaseNames(name, statefulSet?.spec?.replicas ?? 0))
+    if (named(members, member) === undefined) lost.push(leaseOf(book, member, {}));
+  return lost;
+}
+
+/** Returns the desired member count and the settings of the backups, if any. */
+export function memberSettings(book: EffectiveBook, { members }: Size): ValuesOf<typeof leaderDirectives> {
+  const { metadata, spec, status, transition, restoreFrom } = book;
+  // A transition replaces the data of the bootstrap, and starts a later timeline.
+  const hasInitialData = (status?.timeline ?? 1) === 1 || (transition === undefined && status?.sequence === undefined);
+  const isBootstrapped = restoreFrom !== undefined && restoreFrom.standby !== true && hasInitialData;
+  return {
+    wanted: members,
+    backupLease: spec.backup && backupName(metadata.name),
+    // The user may remove `spec.bootstrap` afterward.
+    isRecovered: (restoreFrom ?? status?.recovery) === undefined ? undefined : true,
+    bootstrappedFrom: isBootstrapped ? (restoreFrom.uid ?? status?.recovery?.uid ?? 'unknown') : undefined,
+    fenceTimeoutSeconds: spec.backup?.fenceTimeoutSeconds || undefined,
+    isFenceTimeoutOff: spec.backup?.fenceTimeoutSeconds === 0 || undefined,
+  };
+}
+
+function pauseOf({ transition }: EffectiveBook): string | undefined {
+  return transition?.step === 'Checking' || isCommitted(transition) ? undefined : transition?.id;
+}
+
+/** Relays the user's decisions about the history, and what the stored step of a transition needs from the backup pod. */
+function ownershipDirectives(book: EffectiveBook): ValuesOf<typeof backupDirectives> {
+  const { transition } = book;
+  const { restore, removeFence } = bookRequests.read(book);
+  const decisions = { ignoredHistory: ignoredHistoryOf(book), removedFence: removeFence };
+  if (transition === undefined || isCommitted(transition)) return decisions;
+  if (transition.step === 'Closing') return { ...decisions, close: transition.replaces, mayUndo: restore?.force };
+  return { ...decisions, restoreCheck: restoreCheckOf(book, transition) };
+}
+
+function leaseOf(book: OrderBook, name: string, annotations: Record<string, string>): PlannedApply {
+  return emptyLease({ ...bookChild(book, name), annotations });
+}
