@@ -18,10 +18,11 @@ export function shippedExpressions(): string[] {
   // The drill runs no trade history. promtool tests those expressions, and trade-history.test.ts their metrics.
   // Nor does it run uptime probes, which uptime.integration.test.ts covers.
   // Its Prometheus scrapes neither the kubelets nor kube-state-metrics.
-  return [...new Set([...panels, ...selectors])].filter(
-    (expression) =>
-      !/sluice_history_|sluice-uptime|sluice:probe_|^container_|^kube_pod_|^sluice:pod_(cpu|memory)_/.test(expression),
-  );
+  const absent = /sluice_history_|sluice-uptime|sluice:probe_|^container_|^kube_pod_|^sluice:pod_(cpu|memory)_/;
+  // It has no FleetUpgrade. The drill tenant-release receives that alert.
+  const ofReleases = /sluice_fleet_upgrade_|type="UpToDate"/;
+  const all = [...new Set([...panels, ...selectors])];
+  return all.filter((expression) => !absent.test(expression) && !ofReleases.test(expression));
 }
 
 /** Rejects with a line for each expression that fails or has had no data since `start`, and each failed rule group. */
