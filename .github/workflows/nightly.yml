@@ -29,7 +29,7 @@ jobs:
           - release-gates
           - velero
           - cert-manager,prometheus-operator
-          - fleet-kind
+          - fleet-kind,tenant-release
           - node-drill,book-lease,dr-drill
           - upgrade
           - foreign
@@ -54,7 +54,7 @@ jobs:
             ~/.cache/sluice/bin
             ~/.cache/sluice/stamps
           key: programs-${{ hashFiles('hack/go/**', 'hack/local/cluster/**/*.ts') }}
-      - if: matrix.stages == 'k8s-1.30' || matrix.stages == 'drain-injection'
+      - if: contains(fromJSON('["integration", "k8s-1.30", "drain-injection"]'), matrix.stages)
         run: |
           "$CONDA/bin/conda" create --yes --prefix "$RUNNER_TEMP/mamba" --override-channels --channel conda-forge micromamba=2.9.0
           echo "$RUNNER_TEMP/mamba/bin" >> "$GITHUB_PATH"

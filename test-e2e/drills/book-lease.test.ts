@@ -8,9 +8,9 @@ import { withoutApiServer } from '../../hack/local/deploy/containers.ts';
 import { kubectlSluice } from '../../hack/local/deploy/plugin.ts';
 import { type Bucket, startBucket } from '../fixtures/bucket.ts';
 import { type Drill, drill } from '../fixtures/drill.ts';
+import { patience, Site } from '../fixtures/site.ts';
 import { startTokenIssuer } from '../fixtures/token-issuer.ts';
 import { Treasurer } from './book-lease/treasurer.ts';
-import { patience, Site } from './dr-drill/site.ts';
 
 const OUTAGE_MS = 60_000 * Number(process.env.MINUTES ?? 5);
 

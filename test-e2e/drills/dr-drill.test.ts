@@ -11,8 +11,8 @@ import { bidsOf } from '../fixtures/checkers/bids.ts';
 import { QUANTITY } from '../fixtures/checkers/ledger.ts';
 import { type Drill, drill } from '../fixtures/drill.ts';
 import { createSecondCluster } from '../fixtures/second-cluster.ts';
+import { patience, Site } from '../fixtures/site.ts';
 import { SiteClient } from './dr-drill/client.ts';
-import { patience, Site } from './dr-drill/site.ts';
 
 const PRIMARY = 'sluice-primary';
 const PRIMARY_NODE = `${PRIMARY}-control-plane`;

@@ -1,6 +1,6 @@
 import { OrderBookClient } from '@sluice/order-book-client';
 import { eventually, pause, systemClock } from '@sluice/runtime';
-import { patience } from '../dr-drill/site.ts';
+import { patience } from '../../fixtures/site.ts';
 
 export interface PlacedOrder {
   readonly id: string;

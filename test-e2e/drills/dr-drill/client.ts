@@ -1,6 +1,6 @@
 import { eventually, pause, systemClock } from '@sluice/runtime';
 import { bidAt } from '../../fixtures/checkers/ledger.ts';
-import { patience } from './site.ts';
+import { patience } from '../../fixtures/site.ts';
 
 const PAUSE_MS = 100;
 
