@@ -40,6 +40,8 @@ export const backupVariables = {
    * continued the requested one, unless this is that history's UID or `always`.
    */
   ignoredHistory: 'SLUICE_RECOVER_IGNORED_HISTORY',
+  /** Set if the new order book replaces the restored one, which must therefore have stopped. */
+  requiresStop: 'SLUICE_RECOVER_REQUIRES_STOP',
   /** File that receives the `RecoveryResult` as JSON. In a pod, this is the container's termination log. */
   recoveryResult: 'SLUICE_RECOVER_RESULT',
 } as const;

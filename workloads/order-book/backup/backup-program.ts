@@ -142,6 +142,7 @@ async function main(): Promise<void> {
         backupVariables.ignoredHistory,
       ),
     )
+    .addOption(option('--requires-stop', 'fail if the restored history is still written', backupVariables.requiresStop))
     .addOption(recoveryIdOption())
     .addOption(resultOption())
     .action(async (flags: RecoverFlags) => console.log(await runRecover(flags)));

@@ -1,8 +1,8 @@
 import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import type { RecoveryResult } from '@sluice/contract';
+import { DEFAULT_FENCE_TIMEOUT_SECONDS, type RecoveryResult } from '@sluice/contract';
 import { CodedError } from '@sluice/kit';
-import { systemClock } from '@sluice/runtime/clock';
+import { type Clock, systemClock, until } from '@sluice/runtime/clock';
 import { errors } from '../errors.ts';
 import { laterVersion } from '../later-version.ts';
 import { bootstrapMarkerFile } from '../log/bootstrap-marker.ts';
@@ -161,4 +161,14 @@ async function writeDurably(path: string, content: string): Promise<void> {
 function unusable(directory: string, error: NodeJS.ErrnoException): CodedError {
   const message = `Cannot restore to ${directory} (${error.code ?? error.message}). Check that the volume is writable and large enough.`;
   return new CodedError(errors.directoryUnusable, message, { cause: error });
+}
+
+/** Rejects unless the writer of `source` stops, because a restore that replaces it would lack its later commands. */
+export async function requireStop(source: Archive, clock: Clock): Promise<void> {
+  const limitMs = 1_000 * DEFAULT_FENCE_TIMEOUT_SECONDS;
+  const hasStopped = async (): Promise<boolean> =>
+    clock.now() - (Date.parse((await source.range())?.toTime ?? '') || 0) >= limitMs;
+  if (!source.isShared || (await until(clock, { limitMs, everyMs: 3_000 }, hasStopped))) return;
+  const message = `${source.description} is still being written. Stop its order book, or give this one another name or backup target.`;
+  throw new CodedError(errors.backupOwnership, message);
 }

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { BackupPlace } from '@sluice/api';
+import { type BackupPlace, isSameLocation } from '@sluice/api';
 import { backupVariables, bookVariables, variables } from '@sluice/contract';
 import type { Container, PodSpec } from '../../children/pod-settings.ts';
 import { ignoredHistoryOf } from '../backup/history-conflict.ts';
@@ -9,6 +9,7 @@ import { RECOVER_CONTAINER } from '../members/pods.ts';
 import { HOSTNAME_LABEL } from '../members/spread.ts';
 import type { Effective, EffectiveBook } from '../observed.ts';
 import { backupPodLabels, leaseName } from '../spec/names.ts';
+import { runsPreviousRelease } from '../spec/previous-release.ts';
 import { bookResources } from '../spec/resources.ts';
 import { variablesOf } from '../spec/settings.ts';
 import { BOOK_FOLDER, containerSecurity, dataMount, podNameVariable } from './workload.ts';
@@ -21,6 +22,9 @@ export function recoverParts({ book, claimHolder }: Effective, place: BackupPlac
   // The backup pod looks for a later history only in its own target. In any other, the restore has to.
   const isOwnName = orderBookName === name && namespace === ownNamespace;
   const checksHistory = isOwnName && !standby && !isDeepStrictEqual(place.target, book.spec.backup?.target);
+  // In its own target, the backup pod then fences the original, unless the user has chosen a new history.
+  const isBootstrap = book.transition === undefined && !standby && ignoredHistoryOf(book) === undefined;
+  const replacesOriginal = isBootstrap && isOwnName && isSameLocation(place.target, book.spec.backup?.target);
   const settings = variablesOf({
     [variables.data]: BOOK_FOLDER,
     [backupVariables.recoveryId]: recoveryId(book),
@@ -29,6 +33,7 @@ export function recoverParts({ book, claimHolder }: Effective, place: BackupPlac
     [backupVariables.toTime]: toTime,
     [backupVariables.replaces]: replacedHistory(book),
     [backupVariables.ignoredHistory]: checksHistory && (ignoredHistoryOf(book) ?? 'none'),
+    [backupVariables.requiresStop]: replacesOriginal && !runsPreviousRelease(book) && 'true',
     [bookVariables.lease]: standby && leaseName(name),
     [variables.podNamespace]: standby && ownNamespace,
   });

@@ -183,9 +183,21 @@ describe('a restore under the same name in a second cluster', options, () => {
     await reaches(east, 'Fenced');
   });
 
-  test('does not start from outdated data after a running original has stopped', async () => {
-    const { east, west, record, until, wait } = await restoreBeside(true);
-    await until(() => west.condition('Ready')?.message.includes('running within the last minute') === true);
+  test('waits until a running original has stopped, and then has all of its archived commands', async () => {
+    const { east, west, until, serves } = await restoreBeside(true);
+    await until(() => west.condition('Ready')?.message.includes('is still being written') === true);
+    const archived = Number(east.book?.status?.backup?.lastSequence);
+    east.startOutage('power', 900_000);
+    await serves(west);
+    expect(Number(west.book?.status?.recovery?.sequence)).toBeGreaterThanOrEqual(archived);
+  });
+
+  test('does not start from outdated data if the original returns just after the restore', async () => {
+    const { east, west, record, until, reaches, wait } = await restoreBeside(false);
+    await until(() => west.kubelet.members.length > 0);
+    west.startOutage('target', 5_000);
+    east.endOutages();
+    await reaches(west, 'EarlierHistory');
     east.startOutage('power', 900_000);
     await wait(100);
     expect(record.isServing(west)).toBe(false);

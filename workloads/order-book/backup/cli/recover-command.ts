@@ -3,10 +3,11 @@ import { writeFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { ordinalOf } from '@sluice/contract';
 import { UsageError } from '@sluice/kit';
+import { systemClock } from '@sluice/runtime/clock';
 import { selectHistory } from '../histories.ts';
 import { archiveOf, type LocationFlags, targetOf } from '../location.ts';
 import { requireNewest } from '../ownership/first-start.ts';
-import { dataPaths, earlierRecovery, readReport, recover } from '../recover.ts';
+import { dataPaths, earlierRecovery, readReport, recover, requireStop } from '../recover.ts';
 
 export interface RecoverFlags extends LocationFlags {
   pod: string;
@@ -15,6 +16,7 @@ export interface RecoverFlags extends LocationFlags {
   toTime?: string;
   replaces?: string;
   ignoredHistory?: string;
+  requiresStop?: boolean;
   recoveryId?: string;
   result?: string;
 }
@@ -43,6 +45,7 @@ export async function runRecover(flags: RecoverFlags): Promise<string> {
       await selectHistory(target, { ...flags, uidSetting: 'spec.bootstrap.recovery.uid' }),
     );
     if (flags.ignoredHistory) await requireNewest(archive, flags.ignoredHistory);
+    if (flags.requiresStop) await requireStop(archive, systemClock);
     const replaced = flags.replaces ? archiveOf(target, flags, flags.replaces) : undefined;
     result = await recover(archive, data, { ...limit, replaced }, recoveryId);
   }

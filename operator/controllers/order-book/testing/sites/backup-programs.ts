@@ -5,7 +5,7 @@ import type { Archive } from '../../../../../workloads/order-book/backup/archive
 import { backupMetrics } from '../../../../../workloads/order-book/backup/metrics.ts';
 import { requireNewest } from '../../../../../workloads/order-book/backup/ownership/first-start.ts';
 import { protectedRestore } from '../../../../../workloads/order-book/backup/protected-restore.ts';
-import { resultOf, volumeInUse } from '../../../../../workloads/order-book/backup/recover.ts';
+import { requireStop, resultOf, volumeInUse } from '../../../../../workloads/order-book/backup/recover.ts';
 import type { Restored } from '../../../../../workloads/order-book/backup/restore.ts';
 import { BackupService } from '../../../../../workloads/order-book/backup/service/backup-service.ts';
 import { BookLeases } from '../../../../../workloads/order-book/backup/service/book-leases.ts';
@@ -96,6 +96,7 @@ async function restoreFrom(process: Process, archive: Archive): Promise<Restored
   const limit = { toSequence: toSequence === undefined ? undefined : Number(toSequence) };
   const ignoredHistory = process.variable(backupVariables.ignoredHistory);
   if (ignoredHistory !== undefined) await requireNewest(archive, ignoredHistory);
+  if (process.variable(backupVariables.requiresStop) !== undefined) await requireStop(archive, process);
   const replaces = process.variable(backupVariables.replaces);
   const replaced = replaces === undefined ? undefined : process.archive(replaces);
   return protectedRestore(archive, { ...limit, replaced, nowMs: process.now() });
