@@ -144,7 +144,7 @@ describe('an OrderBook whose namespace is deleted', () => {
     await annotate(operator, Lease, 'a-leader', { [dataLossKeys.found]: 'a-0/0' });
     expect(operator.condition(OrderBook, key, 'Ready')).toMatchObject({
       reason: 'DataLost',
-      message: expect.stringMatching(/^An earlier OrderBook had this name.* at least 42 commands/),
+      message: expect.stringMatching(/^An earlier OrderBook had this name.* sequence number 42 or later/),
     });
     await startOver(operator, OrderBook, 'Ready');
     expect(directivesOf(operator).acceptedTimeline).toBe(2);

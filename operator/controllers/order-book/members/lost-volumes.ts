@@ -38,7 +38,7 @@ export function findShortVolume({ book, lease }: Observed, acknowledged: bigint)
     const cause = `The order book was restored from a cluster backup and may lack later orders. ${volume}.`;
     return { kind: 'RestoreUnverified', cause, outcome: `accept the loss and ${outcome}` };
   }
-  const cause = `${volume}, but the order book acknowledged at least ${acknowledged} commands.`;
+  const cause = `${volume}, but the order book had reached sequence number ${acknowledged} or later.`;
   return { kind: 'DataLost', cause, outcome, lostAfter: found };
 }
 

@@ -41,7 +41,7 @@ describe('one member', () => {
   test('a deleted volume stops the book with a condition and a Warning event', () => {
     const { ready, events, status, accepted } = seen(book, lost);
     const message =
-      'Volume data-spot-0 is empty, but the order book acknowledged at least 6 commands. To start over with an empty order book, run: kubectl -n ns annotate ob spot sluice.dev/accept-data-loss=1-6 --overwrite';
+      'Volume data-spot-0 is empty, but the order book had reached sequence number 6 or later. To start over with an empty order book, run: kubectl -n ns annotate ob spot sluice.dev/accept-data-loss=1-6 --overwrite';
     expect(ready).toMatchObject({ status: 'False', reason: 'DataLost', message });
     expect(events).toMatchObject([{ type: 'Warning', reason: 'DataLost', note: message }]);
     expect([status?.sequence, accepted]).toEqual(['6', [undefined, undefined]]);
