@@ -345,7 +345,7 @@ export const conditionReasons: readonly ConditionReasons[] = [
     note: 'While `Accepted` is `False`, `Ready` is `False` with the same reason. Kubelet reasons such as `ImagePullBackOff` also appear.',
     reasons: [
       ['LeaderServes', 'True', 'All members are ready, and the leader accepts orders.', 'ok'],
-      ['Progressing', 'False', 'Some members are not ready, or run an earlier spec.', 'unavailable'],
+      ['Progressing', 'False', 'Some members are not ready, run an earlier spec, or do not vote yet.', 'unavailable'],
       ['NoLeader', 'False', 'No ready member has reported that it leads.', 'unavailable'],
       ['NotExposed', 'False', 'The leader accepts orders, but the `Exposed` condition is not `True`.', 'unavailable'],
       ['Hibernated', 'False', 'The pods are stopped because the order book is idle.', 'info'],

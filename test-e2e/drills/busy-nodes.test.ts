@@ -1,4 +1,3 @@
-import { OrderBook } from '@sluice/api';
 import { Node, Pod, pause, systemClock } from '@sluice/runtime';
 import { expect } from 'vitest';
 import { during } from '../../cli/screen/screen.ts';
@@ -36,10 +35,6 @@ drill('CPU-bound pods on every node cause no leader change', ['order-book', 'seq
   };
   await applyBook(client, book, { replicas: 3, storage: { size: '500Mi' } });
   await counter.apply({ replicas: 3 });
-  // A book is ready before its followers vote. With two voters, one slow follower is enough to depose the leader.
-  await waitFor('three voters', async () => {
-    return (await client.get(OrderBook, book))?.status?.members?.filter(({ votes }) => votes).length === 3;
-  });
   const before = await terms();
 
   const { items: nodes } = await client.list(Node, {});

@@ -27,7 +27,7 @@ export type Phase =
   | { readonly phase: 'Progressing'; readonly awaits: Awaits }
   | { readonly phase: 'Serving' };
 
-export type Awaits = 'Members' | 'Leader' | 'Version';
+export type Awaits = 'Members' | 'Leader' | 'Version' | 'Voters';
 
 export type BookState = Phase & { readonly progress: Progress };
 
