@@ -594,7 +594,7 @@ const status = object('Most recently observed state of the AppDeployment.', {
   ...appReleaseStatus,
   servingReplicas: optional(
     integer(
-      'Number of pods that receive traffic when they are ready, which excludes previews and the idle side of a blue-green rollout. The scale subresource reports it.',
+      'Number of pods that receive traffic when they are ready, without the extra pods of a rollout. The scale subresource reports it.',
       { min: 0, max: 10_000 },
     ),
   ),
@@ -747,7 +747,7 @@ const status = object('Most recently observed state of the AppDeployment.', {
       ),
       stepTime: optional(
         time(
-          'Time at which the current step reached its target number of pods; pauseSeconds counts from this time. Unset until then. After a canary behind a Gateway has skipped its remaining steps, the time at which it did.',
+          'Time at which the current step reached its target number of pods; pauseSeconds counts from this time. Unset until then.',
         ),
       ),
       gates: optional(gateStatuses),

@@ -120,7 +120,7 @@ export const seededBugs: readonly SeededBug[] = [
   {
     name: 'pods of an aborted canary are deleted while the Gateway still routes to them',
     guarantee: 'rollouts',
-    file: 'operator/controllers/app-deployment/rollout/revision-sizes.ts',
+    file: 'operator/controllers/app-deployment/traffic/leaving-route.ts',
     edits: [['nowMs < untilMs', 'nowMs < 0']],
     caughtBy: {
       file: 'operator/controllers/app-deployment/traffic/traffic-split.test.ts',

@@ -1299,8 +1299,8 @@ spec:
                   x-kubernetes-preserve-unknown-fields: true
                 servingReplicas:
                   type: integer
-                  description: Number of pods that receive traffic when they are ready, which excludes previews and the idle side of a
-                    blue-green rollout. The scale subresource reports it.
+                  description: Number of pods that receive traffic when they are ready, without the extra pods of a rollout. The scale
+                    subresource reports it.
                   minimum: 0
                   maximum: 10000
                   format: int32
@@ -1770,8 +1770,7 @@ spec:
                     stepTime:
                       type: string
                       description: Time at which the current step reached its target number of pods; pauseSeconds counts from this time. Unset
-                        until then. After a canary behind a Gateway has skipped its remaining steps, the time at which
-                        it did.
+                        until then.
                       format: date-time
                     gates:
                       type: array

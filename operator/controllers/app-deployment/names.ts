@@ -18,6 +18,8 @@ export const MIGRATED_ANNOTATION = 'sluice.dev/migrated-code';
 export const TAKEOVER_ANNOTATION = 'sluice.dev/takeover';
 /** Annotation of the ReplicaSet of an aborted revision. It outlasts the status of that rollout. */
 export const ABORTED_ANNOTATION = 'sluice.dev/aborted';
+/** HTTPRoute annotation with the time at which each revision that still has pods was taken off the route, as JSON. */
+export const LEAVING_ANNOTATION = 'sluice.dev/leaving-revisions';
 /** Pod finalizer that keeps a terminated pod until the connections in its drain report have been counted. */
 export const POD_FINALIZER = 'sluice.dev/drain-report';
 /** Readiness gate for pods that must start without traffic. The operator sets the condition when they may serve. */
@@ -28,6 +30,8 @@ export const ENDPOINT_LABEL = 'sluice.dev/endpoint';
 export const LAST_POD_LABEL = 'sluice.dev/last-pod';
 /** Service annotations that make Traefik's Gateway API and Ingress providers connect to the cluster IP. */
 export const CLUSTER_IP_ANNOTATIONS = ['traefik.io/service.nativelb', 'traefik.ingress.kubernetes.io/service.nativelb'];
+/** Label of a pod that autoscalers do not measure. See `measuredPodsOf`. */
+export const EXTRA_POD_LABEL = 'sluice.dev/extra-pod';
 /** Label of the Service that `spec.strategy.blueGreen.previewService` names. */
 export const PREVIEW_LABEL = 'sluice.dev/preview';
 

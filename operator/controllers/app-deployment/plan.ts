@@ -28,7 +28,7 @@ import { type Allocation, allocate } from './rollout/allocation.ts';
 import { outdatedPodMarks, podsToRestart } from './rollout/pod-restart.ts';
 import { isRolledBack, nextAvailableMs, nextDeadlineStart, type Progress, progressOf } from './rollout/progress.ts';
 import { stallAtMs } from './rollout/progress-deadline.ts';
-import { withRecoveredAbort } from './rollout/rollback.ts';
+import { restoringUntilMs, withRecoveredAbort } from './rollout/rollback.ts';
 import { updatedRollout } from './rollout/rollout-status.ts';
 import { hidesNewPods, isHeld, rollbackTargetOf } from './rollout/state.ts';
 import { statusOf } from './status.ts';
@@ -74,7 +74,7 @@ export function plan(given: Observed, nowMs: number, rejection?: Rejection): App
   const { state, hash, retirement } = model;
   const allocation = allocate(observed, model, nowMs);
   if (state.kind === 'deleting') return finalize(observed, model, allocation, nowMs);
-  const { sizes, traffic } = allocation;
+  const { sizes, measured } = allocation;
   const planned = sizes.get(hash) ?? 0;
   const progressInput = { ...model, observed, planned, nowMs };
   const progress = progressOf(progressInput);
@@ -89,18 +89,18 @@ export function plan(given: Observed, nowMs: number, rejection?: Rejection): App
   const idle = idleStateOf(app, observed.activityResult, nowMs);
   const status = statusOf({
     ...model,
+    ...allocation,
     app,
     nowMs,
     rollout,
     currentRevision: currentRevisionOf(observed, model),
     progress,
-    traffic,
     drainLimited: drainLimited(observed.pods),
     heldDrain: heldDrainText(observed, model, nowMs),
     idle,
     configFields: configStatusFields(observed, nowMs),
   });
-  const lastPods = protectLastPods(observed, model, wantedChildren(observed, model, sizes, traffic, nowMs), nowMs);
+  const lastPods = protectLastPods(observed, model, wantedChildren(observed, model, allocation, nowMs), nowMs);
   return {
     before: [],
     // After a rejection, update only existing objects, so that the same error does not block the status update.
@@ -124,6 +124,7 @@ export function plan(given: Observed, nowMs: number, rejection?: Rejection): App
       ...admitted(observed, model, nowMs),
       ...model.withdrawal.patches,
       ...lastPods.effects,
+      ...measured.patches,
       ...shortenedDrains(observed, model),
       ...releasedPorts(observed, model),
       ...gatePodUpdates(observed),
@@ -169,8 +170,8 @@ function released({ release }: Retirement): ReleasePods[] {
 
 function nextRequeue(
   observed: Observed,
-  { retirement, current, state, exposure }: Model,
-  { recheckAtMs }: Allocation,
+  { retirement, current, others, stable, state, exposure }: Model,
+  { traffic }: Allocation,
   progress: Progress,
   nowMs: number,
   delaysMs: readonly (number | undefined)[] = [],
@@ -182,7 +183,8 @@ function nextRequeue(
   const stallMs = progress.kind === 'rolling' ? stallAtMs(observed, current, nowMs) : undefined;
   const moments = [
     ...[...delaysMs, pollMs, exposureRequeueMs(exposure)].map((ms) => (ms === undefined ? undefined : nowMs + ms)),
-    ...recheckAtMs,
+    ...traffic.leaving.map(({ untilMs }) => untilMs),
+    restoringUntilMs(others, stable, nowMs),
     stallMs !== undefined && stallMs > nowMs ? stallMs : undefined,
     state.kind === 'stepping' ? state.wakeAtMs : undefined,
     retirement.wakeAtMs,
@@ -202,12 +204,12 @@ function finalize(observed: Observed, model: Model, allocation: Allocation, nowM
   const { currentRevision, lastRollout: rollout } = app.status ?? {};
   const status = statusOf({
     ...model,
+    ...allocation,
     app,
     nowMs,
     rollout,
     currentRevision,
     progress,
-    traffic: allocation.traffic,
     heldDrain: heldDrainText(observed, model, nowMs),
   });
   return {

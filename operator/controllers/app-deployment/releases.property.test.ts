@@ -3,9 +3,9 @@ import { test } from 'vitest';
 import { cases } from '../../../test-harness/tier.ts';
 import { ReleaseSimulation, scenario } from './testing/release-simulation.ts';
 
-test('clients never return to an earlier version, no pod is overloaded, and no code serves before its gates have passed', () => {
+test('whatever a user does, no request fails or returns to an earlier version, no pod is overloaded, no code precedes its gates, and autoscaling is unaffected', () => {
   fc.assert(
-    fc.property(scenario, (given) => new ReleaseSimulation(given).play(given.script)),
+    fc.property(scenario, (given) => new ReleaseSimulation(given).play()),
     { numRuns: cases(500) },
   );
 });

@@ -9,17 +9,17 @@ import type { IdleState } from '../framework/idle.ts';
 import { truncateMessage } from '../sanitize-text.ts';
 import type { Model } from './assess.ts';
 import type { Retirement } from './drain/terminating-pods.ts';
-import { podSelector } from './names.ts';
+import { EXTRA_POD_LABEL, podSelector } from './names.ts';
+import { isHidden } from './pods.ts';
 import { completedRevisions } from './revisions/history.ts';
 import type { Revision } from './revisions/revisions.ts';
 import { requestOf } from './rollout/actions.ts';
+import type { Allocation } from './rollout/allocation.ts';
 import type { Progress } from './rollout/progress.ts';
-import { narrowed } from './traffic/cutover.ts';
-import type { Traffic } from './traffic/traffic.ts';
 
 type RevisionStatus = NonNullable<AppDeploymentStatus['revisions']>[number];
 
-export interface StatusInput extends Model {
+export interface StatusInput extends Model, Allocation {
   readonly app: AppDeployment;
   readonly nowMs: number;
   /**
@@ -28,7 +28,6 @@ export interface StatusInput extends Model {
    */
   readonly currentRevision: string | undefined;
   readonly progress: Progress;
-  readonly traffic: Traffic;
   readonly drainLimited?: ConditionInput | undefined;
   /** Explains a drain that clients prolong. */
   readonly heldDrain?: string | undefined;
@@ -40,7 +39,6 @@ export interface StatusInput extends Model {
 export function statusOf(input: StatusInput): AppDeploymentStatus {
   const { app, all, current, retirement, rollout, currentRevision, exposure, nowMs } = input;
   const generation = app.metadata.generation ?? 0;
-  const selected = all.filter(({ revision }) => revision === (input.traffic.exclusive ?? revision));
   const readyReplicas = sum(all, ({ ready }) => ready);
   const revisions = all.map((revision) => revisionStatus(input, revision)).filter((revision) => revision !== undefined);
   const known = revisions.flatMap(({ draining = [] }) => draining.map(({ openConnections = 0 }) => openConnections));
@@ -60,11 +58,11 @@ export function statusOf(input: StatusInput): AppDeploymentStatus {
     observedGeneration: generation,
     conditions: setConditions(kept, next, generation, nowMs),
     replicas: sum(all, (revision) => revision.live),
-    servingReplicas: sum(selected, ({ live, hidden }) => live - hidden),
+    servingReplicas: input.measured.pods.filter((pod) => !isHidden(pod)).length,
     readyReplicas,
     updatedReplicas: current.live,
     availableReplicas: sum(all, ({ available }) => available),
-    selector: scaleSelector(input),
+    selector: scaleSelector(app),
     ...(version === undefined ? {} : { version }),
     ...(currentRevision === undefined ? {} : { currentRevision }),
     ...(stable === undefined ? {} : { stableRevision: stable }),
@@ -89,10 +87,9 @@ function portModes({ spec }: AppDeployment): NonNullable<AppDeploymentStatus['po
   });
 }
 
-/** Returns the selector that autoscalers read. It excludes the pods of gates, which have the application's labels. */
-function scaleSelector({ app, traffic }: StatusInput): string {
-  const selector = selectorText(narrowed(podSelector(app.metadata.name), traffic.exclusive));
-  return app.spec.gates?.length ? `${selector},!${GATE_OF_LABEL}` : selector;
+/** Returns the selector that autoscalers read. The pods of gates have the application's labels too. */
+function scaleSelector({ metadata }: AppDeployment): string {
+  return `${selectorText(podSelector(metadata.name))},!${EXTRA_POD_LABEL},!${GATE_OF_LABEL}`;
 }
 
 /**
@@ -138,8 +135,8 @@ function revisionStatus(input: StatusInput, revision: Revision): RevisionStatus 
     hash: revision.revision,
     version: revision.version,
     image: revision.image,
-    weight: route,
-    ...(service === route ? {} : { serviceWeight: service }),
+    weight: Math.round(route),
+    ...(Math.round(service) === Math.round(route) ? {} : { serviceWeight: Math.round(service) }),
     replicas: revision.live,
     readyReplicas: revision.ready,
     ...(draining.length === 0 ? {} : { draining: [...draining] }),

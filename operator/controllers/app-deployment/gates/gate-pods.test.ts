@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { appOfPod } from '../names.ts';
 import { gate, gatedCluster, migrateAndSmoke } from '../testing/gated.ts';
 import { condition, settle } from '../testing/settled.ts';
+import { isInScaleSelector } from '../testing/simulated-autoscaler.ts';
 import type { SimulatedCluster } from '../testing/simulated-cluster.ts';
 import type { GateResult } from '../testing/simulated-jobs.ts';
 import { request, rollOut, serving, wait } from '../testing/strategies.ts';
@@ -184,11 +185,6 @@ test('a migration whose pod is evicted is not repeated, because it may be half d
 
 test("a memory autoscaler does not count a gate's pod", () => {
   const cluster = releaseWith('hang');
-  const isSelected = (labels: Readonly<Record<string, string>> = {}) =>
-    cluster.app.status?.selector?.split(',').every((term) => {
-      const [key = '', value] = term.split('=');
-      return key.startsWith('!') ? !(key.slice(1) in labels) : labels[key] === value;
-    });
-  expect(isSelected(lastPod(cluster)?.metadata.labels)).toBe(false);
-  expect(isSelected(cluster.live()[0]?.metadata.labels)).toBe(true);
+  const pods = [...cluster.gates.pods.values(), ...cluster.live()];
+  expect(pods.filter((pod) => isInScaleSelector(cluster, pod))).toEqual(cluster.live());
 });

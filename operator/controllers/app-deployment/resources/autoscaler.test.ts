@@ -1,9 +1,9 @@
 import { AppDeployment } from '@sluice/api';
-import { HorizontalPodAutoscaler, selectsLabels } from '@sluice/runtime';
+import { HorizontalPodAutoscaler } from '@sluice/runtime';
 import { describe, expect, test } from 'vitest';
 import { inMemoryOperator } from '../../testing/in-memory-operator.ts';
 import { running } from '../testing/settled.ts';
-import type { SimulatedCluster } from '../testing/simulated-cluster.ts';
+import { autoscale, isInScaleSelector } from '../testing/simulated-autoscaler.ts';
 import { blueGreen, canary, manual, release, rolling } from '../testing/strategies.ts';
 import { runFor } from '../testing/traffic-model.ts';
 
@@ -23,49 +23,61 @@ test('a memory target is added to the CPU target of the autoscaler', async () =>
   expect(metrics()).toEqual([utilization('cpu', 60), utilization('memory', 80)]);
 });
 
-/** Applies the formula of the HorizontalPodAutoscaler controller, for pods that each use `percent` of their memory. */
-function autoscale(cluster: SimulatedCluster, percent: number): void {
-  const { minReplicas = 1, maxReplicas = 1, metrics } = cluster.autoscalers.get('shop')?.spec ?? {};
-  const selector = Object.fromEntries(cluster.app.status?.selector?.split(',').map((term) => term.split('=')) ?? []);
-  const pods = cluster
-    .live()
-    .filter((pod) => pod.status?.phase === 'Running' && selectsLabels(selector, pod.metadata.labels));
-  const ratio = percent / (metrics?.at(-1)?.resource?.target.averageUtilization ?? 0);
-  if (Math.abs(ratio - 1) <= 0.1) return;
-  cluster.edit({ replicas: Math.min(maxReplicas, Math.max(minReplicas, Math.ceil(ratio * pods.length))) });
-}
+const noUsage = { idle: 0, load: 0 };
 
 describe.each([
-  ['a Gateway canary', canary(manual(80))],
+  ['a Gateway canary at 50%', canary(manual(50))],
+  ['a Gateway canary at 80%', canary(manual(80))],
+  ['a Gateway canary at 100%', canary(manual(100))],
   ['a blue-green preview', blueGreen(false)],
   ['a blue-green delay', blueGreen(true, 600)],
   ['a rolling update', { type: 'Rolling', rolling } as const],
-])('during %s, an app with a memory target of 15%%', (_name, strategy) => {
+])('the autoscaler gives the same result as without a rollout during %s', (_name, strategy) => {
   test.each([
-    [11, 3],
-    [16, 3],
-    [25, 10],
-  ])('whose pods use %i%% is scaled to %i replicas, as without a rollout', (percent, replicas) => {
-    const results = ['v1', 'v2'].map((version) => {
-      const cluster = running({
-        image: 'shop:v1',
-        strategy,
-        expose: { host: 'shop.example.com', path: '/', gatewayName: 'public' },
-        autoscaling: {
-          minReplicas: 3,
-          maxReplicas: 10,
-          targetCPUUtilizationPercentage: 60,
-          targetMemoryUtilizationPercentage: 15,
-        },
-      });
-      release(cluster, version);
-      let most = 0;
-      runFor(cluster, 20, () => {
-        autoscale(cluster, percent);
-        most = Math.max(most, cluster.app.spec.replicas);
-      });
-      return most;
+    { name: 'idle memory below its target', memory: { idle: 36, load: 0 }, replicas: 4 },
+    { name: 'memory within the tolerance', memory: { idle: 52, load: 0 }, replicas: 4 },
+    { name: 'memory just beyond the tolerance', memory: { idle: 57, load: 0 }, replicas: 10 },
+    { name: 'idle CPU below its target', cpu: { idle: 36, load: 0 }, replicas: 4 },
+    { name: 'a CPU load within the tolerance', cpu: { idle: 0, load: 210 }, replicas: 4 },
+    { name: 'a CPU load for 6 pods', cpu: { idle: 0, load: 290 }, replicas: 6 },
+    { name: 'a CPU load for 8 pods', cpu: { idle: 0, load: 380 }, replicas: 8 },
+    { name: 'a CPU load for 2 pods', cpu: { idle: 0, load: 90 }, replicas: 2 },
+  ])('with $name', ({ cpu = noUsage, memory = noUsage, replicas }) => {
+    const cluster = running({
+      replicas: 4,
+      minReadySeconds: 5,
+      strategy,
+      expose: { host: 'shop.example.com', path: '/', gatewayName: 'public' },
+      autoscaling: {
+        minReplicas: Math.min(4, replicas),
+        maxReplicas: 10,
+        targetCPUUtilizationPercentage: 50,
+        targetMemoryUtilizationPercentage: 50,
+      },
     });
-    expect(results).toEqual([replicas, replicas]);
+    const counts: number[] = [];
+    release(cluster, 'v2');
+    runFor(cluster, 10);
+    runFor(cluster, 15, () => {
+      autoscale(cluster, { cpu, memory });
+      counts.push(cluster.app.spec.replicas);
+    });
+    expect({ most: Math.max(...counts), last: counts.at(-1) }).toEqual({ most: replicas, last: replicas });
   });
+});
+
+test("a user's own autoscaler sees no extra pods of a canary, and every pod after the rollout", () => {
+  const expose = { host: 'shop.example.com', path: '/', gatewayName: 'public' };
+  const cluster = running({ replicas: 4, strategy: canary(manual(50)), expose });
+  const counts = () => ({
+    live: cluster.live().length,
+    selected: cluster.live().filter((pod) => isInScaleSelector(cluster, pod)).length,
+    reported: cluster.app.status?.servingReplicas,
+  });
+  release(cluster, 'v2');
+  runFor(cluster, 15);
+  expect(counts()).toEqual({ live: 6, selected: 4, reported: 4 });
+  cluster.requestAction('abort');
+  runFor(cluster, 15);
+  expect(counts()).toEqual({ live: 4, selected: 4, reported: 4 });
 });

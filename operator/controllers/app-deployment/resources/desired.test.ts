@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { isReady } from '../../children/pod-ready.ts';
 import { revisionOfPod } from '../pods.ts';
 import { behavior, condition, running, settle } from '../testing/settled.ts';
+import { isInScaleSelector } from '../testing/simulated-autoscaler.ts';
 import { SimulatedCluster } from '../testing/simulated-cluster.ts';
 import { blueGreen, canary, manual, request, rollOut, wait } from '../testing/strategies.ts';
 
@@ -16,11 +17,12 @@ function disruptionsAllowed(cluster: SimulatedCluster): number {
 test('during the blue-green scale-down delay, the budget and the scale selector count only the pods with traffic', () => {
   const cluster = running({ replicas: 2, strategy: blueGreen(true, 600) });
   rollOut(cluster, 'v2');
-  const { currentRevision, selector } = cluster.app.status ?? {};
+  const { currentRevision } = cluster.app.status ?? {};
   expect([cluster.ready(), disruptionsAllowed(cluster)]).toEqual([4, 1]);
-  expect(selector).toContain(`sluice.dev/revision=${currentRevision}`);
+  const measured = cluster.live().filter((pod) => isInScaleSelector(cluster, pod));
+  expect(measured.map(revisionOfPod)).toEqual([currentRevision, currentRevision]);
   wait(cluster, 600);
-  expect([disruptionsAllowed(cluster), cluster.app.status?.selector]).toEqual([1, 'sluice.dev/app-deployment=shop']);
+  expect(disruptionsAllowed(cluster)).toBe(1);
 });
 
 test('the extra pods of a canary behind a Gateway allow no extra evictions', () => {

@@ -1,7 +1,7 @@
 import type { AppDeployment } from '@sluice/api';
 import { drainImageOf } from '@sluice/drain';
 import type { PlannedApply, Service } from '@sluice/runtime';
-import { type BackendRef, HTTPRoute } from '../../children/http-route.ts';
+import { HTTPRoute } from '../../children/http-route.ts';
 import { desiredRoutes } from '../../children/routes.ts';
 import { planSettings } from '../../framework/failure-reporting.ts';
 import type { Model } from '../assess.ts';
@@ -20,14 +20,15 @@ import {
   TAKEOVER_ANNOTATION,
 } from '../names.ts';
 import type { Observed } from '../observe.ts';
-import { podState, revisionOfPod } from '../pods.ts';
 import { hasPodsWithPorts, isOrphan, isServed, type Revision } from '../revisions/revisions.ts';
 import { takeoverRecord } from '../revisions/takeover-record.ts';
+import type { Allocation } from '../rollout/allocation.ts';
 import { abortRecord } from '../rollout/rollback.ts';
 import { hidesNewPods, isHeld, rollbackTargetOf } from '../rollout/state.ts';
 import { SPREAD_SECONDS } from '../rollout/steps.ts';
 import { podTemplate } from '../template/pod-template.ts';
 import { narrowed } from '../traffic/cutover.ts';
+import { leavingRecord } from '../traffic/leaving-route.ts';
 import { adoptedPorts, servicePorts } from '../traffic/service-ports.ts';
 import type { Traffic } from '../traffic/traffic.ts';
 import { mainPort, routeRules, type Sessions } from '../traffic/traffic-split.ts';
@@ -43,14 +44,14 @@ import {
 } from './objects.ts';
 import { appPorts, sharedText, sharedTextOf } from './shared-settings.ts';
 
-/** Returns the app's desired children in the order in which they are applied. `sizes` has each revision's pod count. */
+/** Returns the app's desired children in the order in which they are applied. */
 export function wantedChildren(
   observed: Observed,
   model: Model,
-  sizes: ReadonlyMap<string, number>,
-  traffic: Traffic,
+  allocation: Allocation,
   nowMs: number,
 ): PlannedApply[] {
+  const { sizes, traffic } = allocation;
   const { app } = observed;
   const { hash, current, all, incumbent, inForce } = model;
   // A takeover is recorded before the writes that could remove its evidence. Its ReplicaSet is scaled in the next reconcile.
@@ -70,7 +71,7 @@ export function wantedChildren(
     ...(inForce.hash === undefined ? [] : wantedSnapshots(observed)),
     // Apply a new spec to its ReplicaSet first, so that nothing else has changed if the API server rejects it.
     ...(isWritten ? [] : write(current.requested)),
-    ...sharedObjects(observed, model, traffic.exclusive, nowMs),
+    ...sharedObjects(observed, model, allocation, nowMs),
     ...revisionServices(observed, model),
     ...previewServices(observed, model),
     ...routeObjects(observed, model, traffic),
@@ -124,12 +125,12 @@ function sizedCurrent(
 
 /**
  * Builds the objects that all revisions share, from the last accepted spec and for all revisions that have pods.
- * Returns nothing if no spec has been accepted. If `exclusive` is set, the Service selects only that revision.
+ * Returns nothing if no spec has been accepted.
  */
 function sharedObjects(
-  { app, pods, services, serviceToAdopt }: Observed,
+  { app, services, serviceToAdopt }: Observed,
   model: Model,
-  exclusive: string | undefined,
+  { traffic: { exclusive }, measured }: Allocation,
   nowMs: number,
 ): PlannedApply[] {
   const { inForce, all, limits, awaitsAdoption, state, position, withdrawal } = model;
@@ -163,10 +164,7 @@ function sharedObjects(
   const isSplitting = step?.weight !== undefined && position.stepTime !== undefined;
   const extra = isSplitting ? step.pods + step.kept - limits.desired : 0;
   if (disruption.enabled) list.push(disruptionBudget(app, disruption, { desired: limits.desired, extra }, selector));
-  const measured = pods.filter((pod) => podState(pod, nowMs) === 'live' && pod.status?.phase === 'Running');
-  const isMixed = exclusive === undefined && new Set(measured.map(revisionOfPod)).size > 1;
-  const podsPerReplica = isMixed ? measured.length / Math.max(1, limits.desired) : 1;
-  if (autoscaling !== undefined) list.push(autoscaler(app, autoscaling, podsPerReplica));
+  if (autoscaling !== undefined) list.push(autoscaler(app, autoscaling, measured.requestShare));
   return list;
 }
 
@@ -233,27 +231,27 @@ function resized(
 function routeObjects(observed: Observed, { exposure, state, current }: Model, traffic: Traffic): PlannedApply[] {
   const { app } = observed;
   const { expose } = exposure;
-  if (isHeld(state)) return traffic.isRouteKept ? [] : redirectedRoute(observed, traffic.backends);
+  if (isHeld(state)) return traffic.isRouteKept ? [] : redirectedRoute(observed, traffic);
   if (expose === undefined) return [];
   const match = app.spec.strategy.canary?.match;
   const preview = match && traffic.preview && { match, to: traffic.preview };
   const rules = routeRules(expose, traffic.backends, preview, sessionsOf(app, current.revision));
-  return desiredRoutes(
-    { metadata: metadata(app, app.metadata.name, {}), port: mainPort(app), rules },
-    expose,
-    observed,
-  );
+  const own = { ...metadata(app, app.metadata.name, {}), annotations: leavingRecord(traffic.leaving) };
+  return desiredRoutes({ metadata: own, port: mainPort(app), rules }, expose, observed);
 }
 
 /** Replaces the backends of the existing route. The route is not built again, because the spec is not in effect. */
-function redirectedRoute({ app, route }: Observed, backendRefs: readonly BackendRef[]): PlannedApply[] {
+function redirectedRoute({ app, route }: Observed, { backends: backendRefs, leaving }: Traffic): PlannedApply[] {
   if (route?.spec?.rules === undefined) return [];
   const routed = route.spec.rules.flatMap((rule) => rule.backendRefs);
   if (routed.every(({ name }) => name === backendRefs[0]?.name)) return [];
   const object: HTTPRoute = {
     apiVersion: route.apiVersion,
     kind: route.kind,
-    metadata: { ...metadata(app, route.metadata.name, {}), annotations: route.metadata.annotations ?? {} },
+    metadata: {
+      ...metadata(app, route.metadata.name, {}),
+      annotations: { ...route.metadata.annotations, ...leavingRecord(leaving) },
+    },
     spec: { ...route.spec, rules: route.spec.rules.map((rule) => ({ ...rule, backendRefs })) },
   };
   return [{ resource: HTTPRoute, object, observed: route }];

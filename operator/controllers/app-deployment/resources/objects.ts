@@ -207,23 +207,18 @@ export function disruptionBudget(
   return { resource: PodDisruptionBudget, object };
 }
 
-/** The share by which a metric may exceed its target before a HorizontalPodAutoscaler scales up. */
-const AUTOSCALER_TOLERANCE = 0.1;
-
 /**
- * Builds the HorizontalPodAutoscaler, which writes spec.replicas through the scale subresource. It sums the usage of all
- * selected pods. A rollout's extra pods share the same CPU load, but each adds its own memory. The memory target
- * therefore grows with `podsPerReplica`, and with the tolerance, which applies only around the target.
+ * Builds the HorizontalPodAutoscaler, which writes spec.replicas through the scale subresource. During a rollout, the
+ * pods that it measures may receive only `requestShare` of the requests, so their CPU target is that much lower.
  */
 export function autoscaler(
   app: AppDeployment,
   autoscaling: NonNullable<Shared['autoscaling']>,
-  podsPerReplica: number,
+  requestShare: number,
 ): PlannedApply {
   const { name } = app.metadata;
   const { targetCPUUtilizationPercentage: cpu, targetMemoryUtilizationPercentage: memory } = autoscaling;
-  const factor = podsPerReplica > 1 ? podsPerReplica * (1 + AUTOSCALER_TOLERANCE) : 1;
-  const targets = { cpu, memory: memory && Math.ceil(memory * factor) };
+  const targets = { cpu: Math.max(1, Math.round(cpu * requestShare)), memory };
   const object: KubeObject & Pick<HorizontalPodAutoscaler, 'spec'> = {
     apiVersion: 'autoscaling/v2',
     kind: 'HorizontalPodAutoscaler',

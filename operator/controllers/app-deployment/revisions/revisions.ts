@@ -3,7 +3,7 @@ import { isReady } from '../../children/pod-ready.ts';
 import { standInsOf } from '../drain/stand-ins.ts';
 import { APP_CONTAINER } from '../names.ts';
 import type { Observed } from '../observe.ts';
-import { isAvailable, isHidden, isPrepared, podState, revisionOfPod } from '../pods.ts';
+import { isAvailable, isPrepared, podState, revisionOfPod } from '../pods.ts';
 import { VERSION_ANNOTATION } from '../resources/objects.ts';
 import { appPorts, type Shared, sharedBy } from '../resources/shared-settings.ts';
 import { podProblemOf } from '../rollout/pod-problems.ts';
@@ -34,8 +34,6 @@ export interface Revision extends RevisionSize {
   readonly pods: number;
   /** The number of live pods whose containers are ready, regardless of readiness gates. */
   readonly prepared: number;
-  /** The number of live pods from which the operator's readiness gate keeps traffic. */
-  readonly hidden: number;
   /** The number of pods whose containers may still be running, including draining pods. */
   readonly running: number;
   /** A persistent problem that keeps one of the revision's pods from serving, if any. */
@@ -97,7 +95,6 @@ function revisionFrom(
     serving: ready + standIns.length,
     available: live.filter((pod) => isAvailable(pod, app.spec, nowMs)).length,
     prepared: live.filter(isPrepared).length,
-    hidden: live.filter(isHidden).length,
     pods: own.length,
     running: own.filter((pod) => podState(pod, nowMs, lostNodes) !== 'ended').length,
     podProblem: live.map((pod) => (isReady(pod) ? undefined : podProblemOf(pod))).find((text) => text !== undefined),

@@ -130,3 +130,11 @@ test('a canary whose status is lost still waits for its promotion, despite an ea
   expect(serving(cluster)).toEqual({ v1: 2, v2: 1 });
   expect(condition(cluster, 'Progressing')?.message).toContain('waiting for manual promotion');
 });
+
+test('v2 keeps the traffic while the only idle pod of v1 is replaced in a blue-green delay', () => {
+  const cluster = running({ replicas: 1, strategy: blueGreen(true, 600) });
+  const idle = cluster.live();
+  rollOut(cluster, 'v2');
+  expect(idle.map((pod) => cluster.evict(pod))).toEqual([true]);
+  runWithoutV1(cluster);
+});

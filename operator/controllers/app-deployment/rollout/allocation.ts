@@ -2,23 +2,35 @@ import type { Model } from '../assess.ts';
 import { podLimit } from '../gates/plan-gates.ts';
 import type { Observed } from '../observe.ts';
 import { type Backends, finalBackends, keptBackends, rollbackBackends, weightedBackends } from '../traffic/backends.ts';
-import { type Traffic, trafficOf } from '../traffic/traffic.ts';
+import type { Leaving } from '../traffic/leaving-route.ts';
+import { type MeasuredPods, measuredPodsOf } from '../traffic/measured-pods.ts';
+import { routePlanOf, type Traffic, trafficOf } from '../traffic/traffic.ts';
 import { surgingRevisions } from './pod-restart.ts';
 import { rollbackSizes, type Sizes, sizesToward, suspendedSizes } from './revision-sizes.ts';
+import { rollbackTargetOf } from './state.ts';
 
-export interface Allocation extends Sizes {
+export interface Allocation {
+  readonly sizes: Sizes;
   readonly traffic: Traffic;
+  readonly measured: MeasuredPods;
 }
 
 /** Derives the pod count and the traffic of every revision from the state of the rollout, without side effects. */
 export function allocate(observed: Observed, model: Model, nowMs: number): Allocation {
-  const [{ sizes, recheckAtMs }, backends] = podsAndBackends(observed, model, nowMs);
-  for (const revision of surgingRevisions(observed, model, sizes, nowMs)) sizes.set(revision, 2);
+  const [sizes, backends] = podsAndBackends(observed, model, nowMs);
+  const route = routePlanOf(observed, model, backends, nowMs);
+  keepPodsForClients(model, route.leaving, sizes);
+  const surging = surgingRevisions(observed, model, sizes, nowMs);
+  for (const revision of surging) sizes.set(revision, 2);
   for (const one of model.all) {
     const limit = podLimit(model, one);
     if (limit !== undefined) sizes.set(one.revision, Math.min(limit, sizes.get(one.revision) ?? 0));
   }
-  return { sizes, recheckAtMs, traffic: trafficOf(observed, model, sizes, backends) };
+  const traffic = trafficOf(observed, model, route, sizes);
+  // The pods that a scale-down has yet to remove are not extra. Without them, the load would look lower than it is.
+  const requested = model.all.filter(({ revision }) => !surging.includes(revision)).map((one) => one.requested);
+  const measured = measuredPodsOf(observed, traffic, Math.max(model.limits.desired, ...requested), nowMs);
+  return { sizes, traffic, measured };
 }
 
 function podsAndBackends(observed: Observed, model: Model, nowMs: number): [Sizes, Backends] {
@@ -26,16 +38,31 @@ function podsAndBackends(observed: Observed, model: Model, nowMs: number): [Size
   const { desired } = model.limits;
   switch (state.kind) {
     case 'steady':
-      return [sizesToward(observed, model, { pods: desired, kept: 0 }, nowMs), finalBackends(observed, model)];
+      return [sizesToward(model, { pods: desired, kept: 0 }, nowMs), finalBackends(observed, model)];
     case 'gating':
-      return [sizesToward(observed, model, { pods: 0, kept: desired }, nowMs), weightedBackends(observed, model, 0)];
+      return [sizesToward(model, { pods: 0, kept: desired }, nowMs), weightedBackends(observed, model, 0)];
     case 'stepping':
-      return [sizesToward(observed, model, state.step, nowMs), weightedBackends(observed, model, state.weight)];
+      return [sizesToward(model, state.step, nowMs), weightedBackends(observed, model, state.weight)];
     case 'suspended':
-      return [{ sizes: suspendedSizes(observed, model), recheckAtMs: [] }, keptBackends(observed, model)];
+      return [suspendedSizes(observed, model), keptBackends(observed, model)];
     case 'rollingBack':
-      return [rollbackSizes(observed, model, state.target, nowMs), rollbackBackends(observed, model, state.target)];
+      return [rollbackSizes(observed, model, state.target), rollbackBackends(observed, model, state.target)];
     case 'deleting':
-      return [{ sizes: new Map(), recheckAtMs: [] }, 'unchanged'];
+      return [new Map(), 'unchanged'];
   }
+}
+
+/** Raises `sizes` where removing a pod would fail a client's request, or send it to an earlier revision. */
+function keepPodsForClients(
+  { all, current, incumbent, state }: Model,
+  leaving: readonly Leaving[],
+  sizes: Sizes,
+): void {
+  for (const { revision, requested } of leaving.map((one) => one.revision))
+    sizes.set(revision, Math.max(requested, sizes.get(revision) ?? 0));
+  // The incumbent keeps a pod for as long as a revision that it replaced has one, even in a scale to zero.
+  const wanted = rollbackTargetOf(state) ?? current;
+  const isOutlived = all.some((one) => one !== wanted && one !== incumbent && (sizes.get(one.revision) ?? 0) > 0);
+  if (incumbent !== undefined && isOutlived && sizes.get(incumbent.revision) === 0)
+    sizes.set(incumbent.revision, Math.min(1, incumbent.requested));
 }

@@ -46,11 +46,7 @@ export function stepsFor({ observed, current, stable, hasTakenOver, limits }: St
 export function advance(input: StepInput, steps: readonly Step[], { done, since }: StepPosition): Standing {
   if (steps.length === 0) return { state: { kind: 'steady' }, position: {}, gateRuns: [] };
   const action = pendingAction(input.observed.app, input.current.revision);
-  if (action === rolloutActions.promoteAll) {
-    // The step that takes the old pods off the route is skipped too, so the time to keep them counts from now.
-    const hasWeights = steps.some(({ weight }) => weight !== undefined);
-    return atStep(input, steps, steps.length, hasWeights ? rfc3339(input.nowMs) : undefined);
-  }
+  if (action === rolloutActions.promoteAll) return atStep(input, steps, steps.length, undefined);
   const now = atStep(input, steps, done, since);
   const gateRuns = gateRunsOf(input, steps[done]);
   const isDone =

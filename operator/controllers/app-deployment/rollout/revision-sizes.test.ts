@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
+import { gate } from '../testing/gated.ts';
 import { running, settle } from '../testing/settled.ts';
 import type { SimulatedCluster } from '../testing/simulated-cluster.ts';
-import { canary, manual, rollOut, serving, wait } from '../testing/strategies.ts';
-import { podShares, runFor } from '../testing/traffic-model.ts';
+import { canary, manual, rolling, rollOut, serving, wait } from '../testing/strategies.ts';
+import { expectReadyBackends, podShares, runFor } from '../testing/traffic-model.ts';
 
 /** Returns a cluster whose Gateway sends 80% of the requests to v2. */
 function at80Percent(replicas: number): SimulatedCluster {
@@ -29,7 +30,8 @@ test.each([
 });
 
 test.each([
-  ['falls', false, [20, 80]],
+  // Eleven pods are ready, so twice the even share is 18%.
+  ['falls', false, [18, 82]],
   ['falls to zero in a pause', true, [0, 100]],
 ])("a canary's weight %s if one of its eight pods is ready", (_name, paused, expected) => {
   const cluster = at80Percent(10);
@@ -50,4 +52,18 @@ test('steps that start again late in a rollout do not overload the last stable p
   cluster.app = restored;
   runFor(cluster, 30, () => expect(largestShare(cluster)).toBeLessThanOrEqual(50));
   expect(weights(cluster)).toEqual([25, 75]);
+});
+
+test.each<[string, Parameters<SimulatedCluster['edit']>[0]]>([
+  ['the strategy becomes Rolling', { strategy: { type: 'Rolling', rolling } }],
+  ['a gate is added', { gates: [gate('migrate', 'Pods')] }],
+])('a revision that leaves the route because %s keeps its pods until the Gateway has followed', (_name, edit) => {
+  const cluster = at80Percent(4);
+  cluster.gatewayIsDown = true;
+  cluster.gates.isHeld = true;
+  cluster.edit(edit);
+  runFor(cluster, 20, () => expectReadyBackends(cluster, cluster.takenRoute()));
+  cluster.gatewayIsDown = false;
+  runFor(cluster, 5);
+  expect(cluster.ready()).toBe(4);
 });

@@ -4,10 +4,7 @@ import type { Step } from './steps.ts';
 export interface StepPosition {
   /** The number of completed steps, which is also the index of the current step. */
   readonly done: number;
-  /**
-   * When the current step's pods came up. Undefined if they have not, or if the step was replaced by another. After the
-   * last step, it is the time at which a Gateway canary skipped its remaining steps, if it did.
-   */
+  /** When the current step's pods came up. Undefined if they have not, or if the step was replaced by another. */
   readonly since: string | undefined;
 }
 
@@ -18,7 +15,7 @@ export interface StepPosition {
  */
 export function stepPosition(stored: Position, steps: readonly Step[], hasTakenOver: boolean): StepPosition {
   const { steps: count = 0, stepsDone = 0, stepHashes = [], stepTime } = stored;
-  if ((count > 0 || hasTakenOver) && stepsDone >= count) return { done: steps.length, since: stepTime };
+  if ((count > 0 || hasTakenOver) && stepsDone >= count) return { done: steps.length, since: undefined };
   const hashes = steps.map(({ hash }) => hash);
   const [completed, pending] = [stepHashes.slice(0, stepsDone), stepHashes.slice(stepsDone)];
   const index = hashes.findIndex((hash, at) => {

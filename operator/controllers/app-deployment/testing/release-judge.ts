@@ -1,10 +1,12 @@
 /** Judges a simulated app by what its clients reach and by the Jobs that passed, without the operator's records. */
 import type { Gate } from '@sluice/api';
 import type { Pod } from '@sluice/runtime';
-import { expect } from 'vitest';
 import { isReady } from '../../children/pod-ready.ts';
+import { isPrepared } from '../pods.ts';
+import { routedServices } from '../traffic/observed-route.ts';
+import { type Resource, recommend, recommendation, type Usage } from './simulated-autoscaler.ts';
 import type { SimulatedCluster } from './simulated-cluster.ts';
-import { podShares } from './traffic-model.ts';
+import { emptyBackends, entryBackends, expectNone, podShares } from './traffic-model.ts';
 
 /** Returns the number of a pod's version. The versions are v1, v2 and so on, in the order of their release. */
 export function versionOf(pod: { readonly metadata?: Pick<Pod['metadata'], 'labels'> } | undefined): number {
@@ -20,6 +22,8 @@ export class ReleaseJudge {
   /** The versions whose steps a user has skipped, which include their `Traffic` gates. */
   private readonly skipped = new Set<number>();
   private overloaded = new Set<string>();
+  /** Whether requests may fail, because a pod has crashed or the spec has allowed no pod to be available. */
+  private isDegraded = true;
   private handledRequest: string | undefined;
   /** The size of each ReplicaSet at the last check. */
   private readonly sizes = new Map<string, number>();
@@ -37,6 +41,7 @@ export class ReleaseJudge {
 
   /** Records that a pod has crashed. Clients may reach an earlier version if it was the last ready one of its own. */
   recordFailure(version: number): void {
+    this.isDegraded = true;
     if (version === this.floor && this.readyPods(version) === 0) this.allowReturn();
   }
 
@@ -48,6 +53,37 @@ export class ReleaseJudge {
     this.checkGatesBeforeTraffic();
   }
 
+  /** No request may fail on the route that the Gateway has applied. Call it after each change to pods or routes. */
+  checkRequests(): void {
+    const { cluster } = this;
+    const { replicas, strategy } = cluster.app.spec;
+    const failing = emptyBackends(cluster, routedServices(cluster.takenRoute()));
+    const hasAllPods = cluster.ready() >= replicas && cluster.live().every(isPrepared);
+    if (replicas <= (Number(strategy.rolling.maxUnavailable) || 0)) this.isDegraded = true;
+    else if (hasAllPods && failing.length === 0 && this.isRouteApplied()) this.isDegraded = false;
+    if (!this.isDegraded) expectNone(failing, 'backends whose requests fail');
+  }
+
+  /** The autoscaler must ask for as many replicas as `replicas` equal pods would make it. Call it after a full reconcile. */
+  checkAutoscaler(resource: Resource, usage: Usage, target: number): void {
+    const { cluster } = this;
+    const { replicas } = cluster.app.spec;
+    // Pods that are missing or have yet to be scaled down affect an autoscaler without a rollout too.
+    const isScaling = [...cluster.replicaSets.values()].some(({ spec }) => {
+      const live = cluster.live().filter((pod) => versionOf(pod) === versionOf(spec?.template));
+      return Math.max(live.length, spec?.replicas ?? 0) > replicas;
+    });
+    const isMissingPods = cluster.ready() < replicas || cluster.draining().some((pod) => podShares(cluster).has(pod));
+    if (replicas === 0 || isMissingPods || isScaling) return;
+    const utilization = usage.idle + usage.load / replicas;
+    const atRest = (error: number) => recommend(Array(replicas).fill(utilization * error), target, replicas);
+    // Targets and utilizations are whole percentages.
+    const [least, most] = [atRest(0.95), atRest(1.05)];
+    const actual = recommendation(cluster, resource, usage);
+    if (actual < least || actual > most)
+      throw new Error(`${resource} asks for ${actual} replicas, and for ${atRest(1)} without a rollout`);
+  }
+
   private checkVersions(): void {
     const { spec, status } = this.cluster.app;
     const { aborted, to } = status?.lastRollout ?? {};
@@ -55,11 +91,13 @@ export class ReleaseJudge {
       this.proven.delete(this.floor);
       this.allowReturn();
     }
-    const reached = [...new Set([...podShares(this.cluster).keys()].map(versionOf))];
+    // Without a ready pod, kube-proxy falls back to every terminating one.
+    if (this.isDegraded && this.cluster.ready() === 0) return;
+    const reached = [...new Set([...this.appliedShares().keys()].map(versionOf))];
     const returned = reached.filter((version) => version < this.floor);
-    expect(returned, `earlier versions that clients reach after v${this.floor} has taken over`).toEqual([]);
+    expectNone(returned, `earlier versions that clients reach after v${this.floor} has taken over`);
     const [only, ...others] = reached;
-    if (only === undefined || others.length > 0 || aborted !== undefined) return;
+    if (only === undefined || others.length > 0 || aborted !== undefined || !this.isRouteApplied()) return;
     // A version has not taken over if it is alone only until missing pods are ready, or until its own are deleted.
     const isSettled = [...this.cluster.replicaSets.values()].every((one) => {
       const version = versionOf(one.spec?.template);
@@ -72,14 +110,17 @@ export class ReleaseJudge {
     if (!isUndone && to === `v${only}`) this.floor = only;
   }
 
-  /** No pod may get more than twice its even share at two checks in a row. One is the time that a route needs. */
+  /** No pod may get more than twice its even share at two checks in a row, once the Gateway has applied the route. */
   private checkLoad(): void {
-    const shares = [...podShares(this.cluster)];
+    const shares = this.isRouteApplied() ? [...this.appliedShares()] : [];
     const mostReady = Math.max(...this.cluster.live().map((pod) => this.readyPods(versionOf(pod))));
-    const evenShare = 100 / Math.min(this.cluster.app.spec.replicas, mostReady);
+    const { replicas } = this.cluster.app.spec;
+    // A split needs one pod more than `replicas`. A canary does not exceed its weight to relieve crashed stable pods.
+    const sharing = this.isDegraded ? 0 : Math.min(shares.length, replicas + 1);
+    const evenShare = 100 / Math.max(sharing, Math.min(replicas, mostReady));
     const names = shares.filter(([, share]) => share > 2 * evenShare + 0.01).map(([pod]) => pod.metadata.name);
     const lasting = names.filter((name) => this.overloaded.has(name));
-    expect(lasting, 'pods with more than twice their even share').toEqual([]);
+    expectNone(lasting, 'pods with more than twice their even share');
     this.overloaded = new Set(names);
   }
 
@@ -90,7 +131,7 @@ export class ReleaseJudge {
       this.sizes.set(metadata.name, spec?.replicas ?? 0);
       if (!hasGrown || this.proven.has(version)) continue;
       const missing = this.gatesOf(version, 'Pods').filter((name) => !this.hasPassed(name, version));
-      expect(missing, `gates that v${version} has not passed before it gets a pod`).toEqual([]);
+      expectNone(missing, `gates that v${version} has not passed before it gets a pod`);
     }
   }
 
@@ -108,7 +149,7 @@ export class ReleaseJudge {
       this.trafficGates.set(version, due);
       if (this.readyPods(version) === 0 || this.proven.has(version) || this.skipped.has(version)) continue;
       const missing = due.filter((name) => !this.hasPassed(name, version));
-      expect(missing, `gates that v${version} has not passed before it gets traffic`).toEqual([]);
+      expectNone(missing, `gates that v${version} has not passed before it gets traffic`);
     }
   }
 
@@ -118,6 +159,14 @@ export class ReleaseJudge {
     const isAccepted = status?.conditions?.some((one) => one.type === 'Accepted' && one.status === 'True');
     if (spec.version !== `v${version}` || spec.paused || !isAccepted) return [];
     return spec.gates?.filter((gate) => gate.before === before).map(({ name }) => name) ?? [];
+  }
+
+  private appliedShares(): Map<Pod, number> {
+    return podShares(this.cluster, entryBackends(this.cluster, this.cluster.takenRoute()));
+  }
+
+  private isRouteApplied(): boolean {
+    return this.cluster.takenRoute() === this.cluster.route;
   }
 
   private hasPassed(name: string, version: number): boolean {

@@ -28,6 +28,7 @@ import {
   APP_CONTAINER,
   AWAITS_GATES_ANNOTATION,
   CLUSTER_IP_ANNOTATIONS,
+  LEAVING_ANNOTATION,
   MIGRATED_ANNOTATION,
   SERVING_CONDITION,
   TAKEOVER_ANNOTATION,
@@ -164,11 +165,16 @@ export class SimulatedCluster {
   }
 
   observe(): Observed {
+    return structuredClone(this.view());
+  }
+
+  /** Returns the observed state without copying it, so it is valid only until the cluster changes. */
+  private view(): Observed {
     const config = pinConfig(
       this.app,
       this.app.spec.configMaps?.flatMap(({ name }) => this.configMaps.get(name) ?? []) ?? [],
     );
-    return structuredClone({
+    return {
       app: this.app,
       config,
       snapshots: [...this.snapshots.values()],
@@ -190,7 +196,7 @@ export class SimulatedCluster {
       lostNodes: this.lostNodes,
       drainImage: this.drainImage,
       measured: this.measured,
-    });
+    };
   }
 
   /** Takes the snapshot of the cluster that the next `reconcile` reconciles from, possibly after it has become stale. */
@@ -203,7 +209,7 @@ export class SimulatedCluster {
    * operator's own writes. The operator crashes after `crashAfter` writes.
    */
   reconcile(crashAfter = Number.POSITIVE_INFINITY): AppPlan {
-    const observed = this.stale ?? this.observe();
+    const observed = this.stale ?? this.view();
     const planned = plan(observed, this.nowMs);
     this.stale = undefined;
     const rejected = planned.apply.findIndex(({ object }) => this.rejects(object) !== undefined);
@@ -273,6 +279,7 @@ export class SimulatedCluster {
       [ABORTED_ANNOTATION]: _aborted,
       [MIGRATED_ANNOTATION]: _migrated,
       [TAKEOVER_ANNOTATION]: _takeover,
+      [LEAVING_ANNOTATION]: _leaving,
       ...kept
     } = before?.metadata.annotations ?? {};
     for (const key of CLUSTER_IP_ANNOTATIONS) delete kept[key];
@@ -339,7 +346,8 @@ export class SimulatedCluster {
       this.gates.patch(pod, patch);
       return;
     }
-    Object.assign(stored.metadata.labels ?? {}, patch.metadata?.labels);
+    const labels = Object.entries({ ...stored.metadata.labels, ...patch.metadata?.labels });
+    stored.metadata.labels = Object.fromEntries(labels.filter((label): label is [string, string] => label[1] !== null));
     Object.assign(stored.metadata.annotations ?? {}, patch.metadata?.annotations);
   }
 

@@ -1,22 +1,28 @@
 /** Follows requests from a route or a Service to the pods, as a data plane does, without the operator's traffic code. */
 import { type Pod, selectsLabels } from '@sluice/runtime';
 import { expect } from 'vitest';
-import type { BackendRef, HTTPRoute } from '../../children/http-route.ts';
+import type { BackendRef } from '../../children/http-route.ts';
 import { isReady } from '../../children/pod-ready.ts';
 import { revisionOfPod } from '../pods.ts';
+import { routedServices } from '../traffic/observed-route.ts';
 import type { SimulatedCluster } from './simulated-cluster.ts';
 
 type Backend = Pick<BackendRef, 'name' | 'weight'>;
 
+/** A gateway drops terminating pods, unless the Service publishes them or sends it through kube-proxy, which falls back to them. */
 function endpointsOf(cluster: SimulatedCluster, service: string): Pod[] {
-  const selector = cluster.services.get(service)?.spec?.selector;
+  const { metadata, spec } = cluster.services.get(service) ?? {};
+  const selector = spec?.selector;
   if (selector === undefined) return [];
-  return cluster.live().filter((pod) => isReady(pod) && selectsLabels(selector, pod.metadata.labels));
+  const isEndpoint = (pod: Pod): boolean => isReady(pod) && selectsLabels(selector, pod.metadata.labels);
+  const live = cluster.live().filter(isEndpoint);
+  const fallsBack = live.length === 0 && metadata?.annotations?.['traefik.io/service.nativelb'] === 'true';
+  return spec?.publishNotReadyAddresses || fallsBack ? [...live, ...cluster.draining().filter(isEndpoint)] : live;
 }
 
 /** Returns the backends of requests from outside: those of the route's last rule, or else the app's Service. */
-function entryBackends({ app, route }: SimulatedCluster): readonly Backend[] {
-  return route?.spec?.rules?.at(-1)?.backendRefs ?? [{ name: app.metadata.name }];
+export function entryBackends(cluster: SimulatedCluster, route = cluster.route): readonly Backend[] {
+  return route?.spec?.rules?.at(-1)?.backendRefs ?? [{ name: cluster.app.metadata.name }];
 }
 
 /** Returns the percentage of the requests to `backends` for each pod that receives any. */
@@ -36,12 +42,20 @@ function percentageOf(cluster: SimulatedCluster, backends: readonly Backend[], r
   return own.reduce((sum, [, share]) => sum + share, 0);
 }
 
+/** Returns those of `services` that reach no pod. */
+export function emptyBackends(cluster: SimulatedCluster, services: readonly string[]): string[] {
+  return services.filter((name) => endpointsOf(cluster, name).length === 0);
+}
+
 /** Asserts that, while any pod is ready, the app's Service and every backend of every rule of `route` have one. */
-export function expectReadyBackends(cluster: SimulatedCluster, route: HTTPRoute | undefined = cluster.route): void {
-  if (cluster.ready() === 0) return;
-  const routed = route?.spec?.rules?.flatMap(({ backendRefs }) => backendRefs.map(({ name }) => name)) ?? [];
-  const empty = [cluster.app.metadata.name, ...routed].filter((name) => endpointsOf(cluster, name).length === 0);
-  expect(empty, 'backends without a ready pod').toEqual([]);
+export function expectReadyBackends(cluster: SimulatedCluster, route = cluster.route): void {
+  const services = [cluster.app.metadata.name, ...routedServices(route)];
+  if (cluster.ready() > 0) expectNone(emptyBackends(cluster, services), 'backends without a ready pod');
+}
+
+/** Throws unless `violations` is empty. Unlike `expect`, it is cheap enough for every step of a simulation. */
+export function expectNone(violations: readonly unknown[], what: string): void {
+  if (violations.length > 0) throw new Error(`${what}: ${violations.join(', ')}`);
 }
 
 /** Asserts that the status reports each revision's share of new clients, through the route and through the Service. */

@@ -87,9 +87,10 @@ function unsplitBackend(observed: Observed, model: Model): BackendRef | undefine
   return hasRoute && isSplit(app.spec) ? undefined : { name: app.metadata.name, port: mainPort(app) };
 }
 
-/** Returns the weight at which each ready pod of `one` gets twice the requests that a pod of `other` would get alone. */
+/** Returns the weight at which each pod of `one` gets twice its even share of the requests to both revisions. */
 function bearableWeight({ limits }: Model, one: Revision, other: Revision | undefined): number {
-  return Math.floor((200 * one.serving) / Math.max(1, Math.min(limits.desired, other?.serving ?? 0)));
+  const pods = one.serving + Math.min(limits.desired, other?.serving ?? 0);
+  return Math.floor((200 * one.serving) / Math.max(1, pods));
 }
 
 /** Returns the backend for all requests while they should reach only `target`. */

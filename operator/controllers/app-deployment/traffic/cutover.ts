@@ -32,15 +32,17 @@ export function exclusiveRevision(
   return active.ready >= Math.max(1, limits.desired) && all.some(staysReady) ? active.revision : undefined;
 }
 
-/** Whether the incumbent must stay the only revision with traffic, because revisions that it replaced still have pods. */
+/** Whether the incumbent must stay the only revision with traffic, because revisions that it replaced have or get pods. */
 export function keepsAllTraffic({ all, current, last, state }: Model, incumbent: Revision): boolean {
   const wanted = rollbackTargetOf(state) ?? (isHeld(state) ? last : current);
-  return incumbent.serving > 0 && all.some((one) => one !== incumbent && one !== wanted && one.live > 0);
+  return (
+    incumbent.serving > 0 && all.some((one) => one !== incumbent && one !== wanted && one.live + one.requested > 0)
+  );
 }
 
 /**
- * Restricts a pod selector to the `exclusive` revision, if there is one. The Service, the PodDisruptionBudget and the
- * scale subresource all use it, so that a pod without traffic never counts as serving.
+ * Restricts a pod selector to the `exclusive` revision, if there is one. The Service and the PodDisruptionBudget both
+ * use it, so that a pod without traffic never counts as serving.
  */
 export function narrowed(
   selector: Readonly<Record<string, string>>,

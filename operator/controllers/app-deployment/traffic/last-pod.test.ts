@@ -185,3 +185,14 @@ test("the only pod behind a route of the user's own is reached through the clust
   });
   expect(results).toEqual([true, false]);
 });
+
+test('without a gateway, the only pod cannot be evicted while its requests would return to the previous version', () => {
+  const behavior = () => ({ broken: false, connections: 1, drainSeconds: 60 });
+  const cluster = new SimulatedCluster(behavior, { replicas: 1 });
+  runFor(cluster, 5);
+  release(cluster, 'v2');
+  runFor(cluster, 10);
+  expect(cluster.evict(podOf(cluster, 'v2'))).toBe(false);
+  runFor(cluster, 60);
+  expect(cluster.evict(podOf(cluster, 'v2'))).toBe(true);
+});

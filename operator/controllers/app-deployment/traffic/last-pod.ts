@@ -51,7 +51,9 @@ export function protectLastPods(
 
   const isDraining = (pod: Pod): boolean => podState(pod, nowMs, observed.lostNodes) === 'draining';
   const readyPods = backends.find(({ planned }) => planned.object.metadata.name === app.metadata.name)?.ready ?? [];
-  const floors = exposed.map((one) => {
+  // Without a gateway, the last pod's requests would go to the pods of the revision that it has replaced.
+  const guarded = backends.filter((one) => exposed.includes(one) || hasReplacedRevision(one));
+  const floors = guarded.map((one) => {
     // An only pod can be evicted once a gateway reaches it through the cluster IP, which the former pods postpone.
     const mustWait = one.ready.length === 1 && (one.former.some(isDraining) || nowMs < delayEndMs(observed, one));
     return one.ready.length > 1 || mustWait ? readyPods.length - one.ready.length + 1 : 0;
@@ -74,7 +76,7 @@ export function protectLastPods(
       ...unlabeled.map((pod): PatchPod => ({ kind: 'PatchPod', pod, patch })),
       ...(standIns.length === 0 ? [] : [{ kind: 'ProlongDrains', pods: standIns } as const]),
     ],
-    recheckMs: exposed.map((one) => delayEndMs(observed, one) - nowMs).find((ms) => ms > 0),
+    recheckMs: guarded.map((one) => delayEndMs(observed, one) - nowMs).find((ms) => ms > 0),
   };
 }
 
@@ -103,6 +105,10 @@ function backendOf(
     former: running.filter((pod) => !ready.includes(pod) && (isReady(pod) || hasLostReadiness(pod))),
     standIns: ready.length > 0 ? [] : selected.filter((pod) => standIns.includes(pod)),
   };
+}
+
+function hasReplacedRevision({ ready: [pod], former }: Backend): boolean {
+  return pod !== undefined && former.some((one) => revisionOfPod(one) !== revisionOfPod(pod));
 }
 
 /** Returns the latest time at which the pods that a blue-green promotion took out of the Service have drained. */

@@ -4,7 +4,6 @@ import { type BackendRef, type HTTPRoute, stateOfRoute } from '../../children/ht
 import { revisionName } from '../names.ts';
 import type { Observed } from '../observe.ts';
 import type { RevisionSize } from '../rollout/replica-counts.ts';
-import { isSplit, SPREAD_SECONDS } from '../rollout/steps.ts';
 
 export function serviceOf({ app }: Observed, { revision }: RevisionSize): string {
   return revisionName(app.metadata.name, revision);
@@ -49,20 +48,4 @@ export function weightOf(service: string, backends: readonly BackendRef[]): numb
 export function isRouted(observed: Observed, one: RevisionSize, weight: number): boolean {
   const { route } = observed;
   return route !== undefined && stateOfRoute(route).kind === 'accepted' && routedWeight(observed, one) === weight;
-}
-
-/** The maximum time to wait for a Gateway to confirm that it no longer routes to a revision. */
-const MAX_ROUTED_MS = 30_000;
-
-/**
- * Returns the time until which a Gateway may still route to the revisions in `dropped`, which an abort, a newer
- * rollout or skipping the steps took off the route at `since`, in milliseconds since the epoch. They keep their pods
- * until then.
- */
-export function routedUntilMs(observed: Observed, dropped: readonly RevisionSize[], since: string): number | undefined {
-  const { app, route } = observed;
-  if (!isSplit(app.spec) || route === undefined || dropped.length === 0) return undefined;
-  const isStillNamed = dropped.some((one) => routedServices(route).includes(serviceOf(observed, one)));
-  const isConfirmed = !isStillNamed && stateOfRoute(route).kind === 'accepted';
-  return Date.parse(since) + (isConfirmed ? SPREAD_SECONDS * 1_000 : MAX_ROUTED_MS);
 }
