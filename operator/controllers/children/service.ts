@@ -53,9 +53,17 @@ export function configMap(metadata: ObjectMeta, data: Record<string, string>): P
   return { resource: ConfigMap, object };
 }
 
-/** Allows one disruption at a time, which preserves a quorum: two of three voters, or three of five. */
-export function disruptionBudget(metadata: ObjectMeta, matchLabels: Record<string, string>): PlannedApply {
-  const spec = { maxUnavailable: 1, selector: { matchLabels } };
+/**
+ * Allows one disruption at a time, which preserves a quorum: two of three voters, or three of five. An unready pod may
+ * still be a voter. Where it cannot be, `evictsUnready` keeps a broken workload from blocking the drain of a node.
+ */
+export function disruptionBudget(
+  metadata: ObjectMeta,
+  matchLabels: Record<string, string>,
+  { evictsUnready = false } = {},
+): PlannedApply {
+  const policy = evictsUnready ? { unhealthyPodEvictionPolicy: 'AlwaysAllow' as const } : {};
+  const spec = { maxUnavailable: 1, selector: { matchLabels }, ...policy };
   const object: PodDisruptionBudget = { apiVersion: 'policy/v1', kind: 'PodDisruptionBudget', metadata, spec };
   return { resource: PodDisruptionBudget, object };
 }

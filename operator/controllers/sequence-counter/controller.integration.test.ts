@@ -3,10 +3,12 @@ import { RELEASE, SequenceCounter, type SequenceCounterSpec } from '@sluice/api'
 import { ADVANCE_KEY, ADVANCE_REASON_KEY } from '@sluice/contract';
 import {
   ConfigMap,
+  type KubeApiError,
   type KubeClient,
   type KubeObject,
   Lease,
   Namespace,
+  Pod,
   PodDisruptionBudget,
   type Resource,
   Role,
@@ -16,6 +18,7 @@ import {
   StatefulSet,
 } from '@sluice/runtime';
 import { afterAll, beforeAll, describe, expect, inject, it, vi } from 'vitest';
+import { runningStatus } from '../testing/cluster/pod-lifecycle.ts';
 import { type RunningController, startController } from '../testing/start-controller.ts';
 import { sequenceCounterController } from './controller.ts';
 
@@ -134,6 +137,26 @@ describe('the SequenceCounter controller against a real API server', () => {
       expect((await get(Role, 'b'))?.rules?.[0]?.resourceNames).toContain('b-3');
       expect(await get(Lease, 'b-3')).toBeDefined();
     }, soon);
+  });
+
+  it('lets a drain evict crash-looping replicas, but not the last one that serves', async () => {
+    await create('drained');
+    const keys = [0, 1, 2].map((ordinal) => ({ namespace, name: `drained-${ordinal}` }));
+    for (const [ordinal, key] of keys.entries()) {
+      const pod = await vi.waitUntil(() => client.get(Pod, key), soon);
+      const status = runningStatus(pod, Date.now(), ordinal > 0);
+      await client.mergePatch(Pod, key, { status }, { subresource: 'status' });
+    }
+    await vi.waitFor(async () => {
+      const budget = await get(PodDisruptionBudget, 'drained');
+      expect(budget?.status).toMatchObject({ expectedPods: 3, currentHealthy: 1, disruptionsAllowed: 0 });
+    }, soon);
+    const evict = (key: (typeof keys)[number]) =>
+      client.evict(key).then(
+        () => 'evicted',
+        (error: KubeApiError) => error.status,
+      );
+    expect(await Promise.all(keys.map(evict))).toEqual([429, 'evicted', 'evicted']);
   });
 
   it('does not replace a lost ledger until a user advances the counter', async () => {

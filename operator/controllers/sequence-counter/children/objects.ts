@@ -35,7 +35,7 @@ export function childrenOf(input: ChildrenInput): PlannedApply[] {
       { clusterIP: 'None', publishNotReadyAddresses: true, selector },
       { tls, more: [peerPort('peers', PEER_PORT)] },
     ),
-    disruptionBudget(metadata, selector),
+    disruptionBudget(metadata, selector, { evictsUnready: true }),
     ...(isolationOf(counter) === 'Managed' ? [networkPolicyOf(input)] : []),
     statefulSetOf(input),
   ];
