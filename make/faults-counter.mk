@@ -13,8 +13,8 @@ counter-move: $(READY) ## Migrate the ledger through all stores under load, with
 counter-upgrade: $(READY) ## Measure the effect of rolling upgrades and holder failures on clients [TIMES=10]
 	@$(NODE) workloads/sequence-counter/testing/faults/main.ts --campaign upgrades --times $(or $(TIMES),10)
 
-counter-no-api: $(READY) ## Serve Unique numbers during an API server outage [MINUTES=10]
-	@$(NODE) workloads/sequence-counter/testing/faults/main.ts --campaign no-api --minutes $(or $(MINUTES),10)
+counter-no-api: $(READY) ## Serve numbers while the API server is paused [MINUTES=5 ORDERING=Strict REPLICAS=3]
+	@$(NODE) workloads/sequence-counter/testing/faults/main.ts --campaign no-api --minutes $(or $(MINUTES),5) --ordering $(or $(ORDERING),Strict) --replicas $(or $(REPLICAS),3)
 
 counter-stores: $(READY) ## Change spec.store on the kind cluster under load while pods are killed [MOVES=8]
 	@$(DRILL) $@

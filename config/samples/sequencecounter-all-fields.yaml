@@ -23,9 +23,9 @@ spec:
     - name: refunds
       start: 1000000
       step: 10
-  # With Strict or Confirmed ordering, how long the pod that issues numbers may fail to renew its lease before another pod takes over, 2 to 60 seconds. Lower values fail over faster but tolerate shorter delays.
+  # With Strict or Confirmed ordering, how long the pod that issues numbers may be unresponsive before another pod takes over, 2 to 60 seconds. Lower values fail over faster but tolerate shorter delays.
   leaseDurationSeconds: 3
-  # With Unique ordering, how long each pod can keep issuing numbers during a store outage, 0 to 86400 seconds. Pods reserve enough numbers for this period at the current request rate.
+  # With Strict or Unique ordering, how long the pods can keep issuing numbers during an outage of the store or the API server, 0 to 86400 seconds. Pods reserve enough numbers for this period at the current request rate.
   outageBudgetSeconds: 600
   # Client authentication. Set exactly one of jwt and allowAnonymous. Required for new resources.
   auth:

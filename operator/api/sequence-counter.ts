@@ -319,11 +319,11 @@ const spec = object(
       },
     ),
     leaseDurationSeconds: integer(
-      'With Strict or Confirmed ordering, how long the pod that issues numbers may fail to renew its lease before another pod takes over, 2 to 60 seconds. Lower values fail over faster but tolerate shorter delays.',
+      'With Strict or Confirmed ordering, how long the pod that issues numbers may be unresponsive before another pod takes over, 2 to 60 seconds. Lower values fail over faster but tolerate shorter delays.',
       { min: 2, max: 60, default: 3 },
     ),
     outageBudgetSeconds: integer(
-      'With Unique ordering, how long each pod can keep issuing numbers during a store outage, 0 to 86400 seconds. Pods reserve enough numbers for this period at the current request rate.',
+      'With Strict or Unique ordering, how long the pods can keep issuing numbers during an outage of the store or the API server, 0 to 86400 seconds. Pods reserve enough numbers for this period at the current request rate.',
       { min: 0, max: 86_400, default: 600 },
     ),
     auth: optional(auth()),

@@ -137,6 +137,8 @@ export const ledgerKeys = {
   nonce: 'sluice.dev/nonce',
   holderAddress: 'sluice.dev/holder-address',
   holderPin: 'sluice.dev/holder-pin',
+  /** The replicas that may replace the holder before the Lease expires, as JSON. */
+  roster: 'sluice.dev/roster',
   /** The number of migrations between stores that led to this copy of the ledger. */
   moves: 'sluice.dev/ledger-moves',
   /** On a closed copy of the ledger: the store name and the ID of the copy that replaces it, separated by a space. */

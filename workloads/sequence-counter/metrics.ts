@@ -35,7 +35,7 @@ export const counterMetrics = defineMetrics({
   leaseSeconds: {
     type: 'gauge',
     name: 'sluice_counter_lease_remaining_seconds',
-    help: 'Seconds until this replica must stop issuing numbers unless it renews its lease. 0 if it does not hold the lease.',
+    help: 'Seconds until this replica must stop issuing numbers unless the ledger or the other replicas confirm its lease. 0 if it does not hold the lease.',
     labels: [],
   },
   waiting: {

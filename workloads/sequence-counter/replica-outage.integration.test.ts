@@ -1,11 +1,13 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { Lease } from '@sluice/runtime/kube';
 import { seededRandom } from '@sluice/runtime/testing';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, inject, it, vi } from 'vitest';
 import type { FaultProxy } from '../../operator/runtime/testing/fault-proxy.ts';
 import { LONG_TAG } from '../../test-harness/tier.ts';
 import type { Ordering } from './core/allocator.ts';
+import { recordOf } from './ledger/lease-record.ts';
 import { startApiServerProxy } from './testing/api-server-proxy.ts';
 import { runCounterLoad } from './testing/load/run-counter-load.ts';
 import { createReplicaSet, loadWhile, type Replica, type ReplicaSet } from './testing/replicas.ts';
@@ -64,15 +66,42 @@ describe('replicas with a faulty connection to the API server', () => {
     expect(figures).toMatchObject({ answers: 6_000, duplicates: 0, inverted: false });
   });
 
-  it('Strict: respond with 503 and Retry-After during an API server outage longer than the lease, and recover afterward', async () => {
-    const { url } = await startProxied(0, 'Strict');
-    await runCounterLoad({ baseUrl: url, numbers: 10, clients: 1 });
+  function cutOffAll(): void {
     for (const proxy of proxies) {
       proxy.reject(true);
       proxy.cut();
     }
+  }
+
+  it.each([[[0]], [[0, 1, 2]]])(
+    'Strict: replicas %j serve in order for longer than the lease without the API server',
+    async (ordinals) => {
+      const baseUrl = (await Promise.all(ordinals.map((ordinal) => startProxied(ordinal, 'Strict')))).map(
+        ({ url }) => url,
+      );
+      const roster = async () => {
+        const lease = await replicas.cluster.client.get(Lease, replicas.ledgerKey);
+        return lease && recordOf(lease).roster;
+      };
+      await runCounterLoad({ baseUrl, numbers: 100, clients: 3 });
+      await expect.poll(roster).toMatchObject({ members: { length: ordinals.length }, isResponsive: true });
+      cutOffAll();
+      // The pauses add up to one and a half lease durations.
+      const figures = await runCounterLoad({ baseUrl, numbers: 31, clients: 1, pauseMs: 100 });
+      expect(figures).toMatchObject({ answers: 31, retried: 0, duplicates: 0, missing: 0, inverted: false });
+    },
+  );
+
+  it('Strict: respond with 503 and Retry-After when the reserved numbers run out without the API server, and recover afterward', async () => {
+    const { url } = await startProxied(0, 'Strict');
+    await runCounterLoad({ baseUrl: url, numbers: 10, clients: 1 });
+    cutOffAll();
     const rejected = async (): Promise<void> => {
-      const response = await fetch(`${url}/v1/next`, { method: 'POST' });
+      const response = await fetch(`${url}/v1/next`, {
+        method: 'POST',
+        headers: { 'content-type': 'application/json' },
+        body: JSON.stringify({ count: 1_000 }),
+      });
       expect([response.status, response.headers.get('retry-after')]).toEqual([503, '1']);
       expect(await response.json()).toMatchObject({ code: 'SLUICE_NO_NUMBERS' });
     };
@@ -97,10 +126,7 @@ describe('replicas with a faulty connection to the API server', () => {
       return ([...highWaters].at(-2) ?? 0) - taken;
     };
     await expect.poll(reserved).toBeGreaterThan(100);
-    for (const proxy of proxies) {
-      proxy.reject(true);
-      proxy.cut();
-    }
+    cutOffAll();
     const figures = await runCounterLoad({ baseUrl: url, numbers: 100, clients: 2 });
     expect(figures).toMatchObject({ answers: 100, retried: 0, duplicates: 0 });
   });

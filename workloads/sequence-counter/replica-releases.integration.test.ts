@@ -1,10 +1,11 @@
 import { join } from 'node:path';
+import { Lease } from '@sluice/runtime/kube';
 import { expect, inject, onTestFinished, test } from 'vitest';
 import { PREVIOUS_RELEASE, withCommit } from '../../test-harness/stored-formats/source-tree.ts';
 import { LONG_TAG } from '../../test-harness/tier.ts';
 import { startStore } from './testing/faults/store.ts';
 import { runCounterLoad } from './testing/load/run-counter-load.ts';
-import { createReplicaSet } from './testing/replicas.ts';
+import { createReplicaSet, loadWhile } from './testing/replicas.ts';
 
 // The short tier also runs in shallow clones, which have no history.
 test.for([
@@ -60,5 +61,38 @@ test.for([
       const next = await take(recreated.url, 'next');
       expect(next).toBeGreaterThan(last);
       if (ordering === 'Gapless') expect([next, await take(recreated.url, 'last')]).toEqual([last + 1, last]);
+    }),
+);
+
+test(
+  'Strict: replicas of two releases replace each other as the holder in order',
+  { tags: LONG_TAG, timeout: 300_000 },
+  () =>
+    withCommit({ commit: PREVIOUS_RELEASE }, async (tree) => {
+      const replicas = await createReplicaSet(inject('kubeconfig'));
+      onTestFinished(() => replicas.reset().then(() => replicas.close()));
+      await replicas.createLedger();
+      const current = await replicas.start(0, { ordering: 'Strict', outageBudgetSeconds: 600 });
+      const leaseSeconds = async () =>
+        (await replicas.cluster.client.get(Lease, replicas.ledgerKey))?.spec?.leaseDurationSeconds;
+      await expect.poll(leaseSeconds).toBeGreaterThan(600);
+      const program = join(tree.root, 'workloads/sequence-counter/main.ts');
+      const released = await replicas.start(1, { ordering: 'Strict', program });
+      await expect.poll(leaseSeconds).toBe(2);
+
+      const figures = await loadWhile([current.url, released.url], 4_000, async () => {
+        for (const [holder, successor] of [
+          [current, released],
+          [released, current],
+        ] as const) {
+          holder.process.kill('SIGSTOP');
+          await expect.poll(async () => (await replicas.holder()).pod, { timeout: 20_000 }).toBe(successor.pod);
+          holder.process.kill('SIGCONT');
+          // The former holder must have seen the takeover before its successor is paused.
+          const peek = async () => (await fetch(`${holder.url}/v1/peek`)).json();
+          await expect.poll(peek).toMatchObject({ holder: successor.pod });
+        }
+      });
+      expect(figures).toMatchObject({ answers: 4_000, duplicates: 0, inverted: false });
     }),
 );

@@ -64,7 +64,9 @@ export async function assembleReplica(config: ReplicaConfig, environment: Replic
       identity,
       counters: counters.filter(({ series }) => series === undefined),
       leaseMs,
-      pool: poolLimits(ordering, config.outageBudgetSeconds),
+      // A replica that is changing to `Gapless` must not outlast the others' wait for its release.
+      outageMs: hasHolder(config.ordering) ? config.outageBudgetSeconds * 1_000 : 0,
+      pool: poolLimits(config),
       newNonce,
       // Log each block for audits, which may ask years later which replica issued a number and when.
       onBlock: (counter, { first, count }, epoch) =>
@@ -159,8 +161,7 @@ async function previousOrdering(lease: LeaseLedger, signal: AbortSignal): Promis
   return provided === 'Gapless' ? undefined : provided;
 }
 
-/** Returns the block size limits. `Unique` reserves enough numbers to last for the configured outage budget. */
-function poolLimits(ordering: Ordering, outageBudgetSeconds: number): PoolLimits {
-  if (ordering !== 'Unique') return { horizonSeconds: 60, smallestBlock: 100, largestBlock: 1_000_000 };
-  return limitsForOutage(outageBudgetSeconds);
+/** Returns the block size limits. The orderings that can serve without the store reserve for the outage budget. */
+function poolLimits({ ordering, outageBudgetSeconds }: ReplicaConfig): PoolLimits {
+  return limitsForOutage(ordering === 'Unique' || ordering === 'Strict' ? outageBudgetSeconds : 0);
 }

@@ -452,17 +452,18 @@ spec:
                       reason: FieldValueForbidden
                 leaseDurationSeconds:
                   type: integer
-                  description: "With Strict or Confirmed ordering, how long the pod that issues numbers may fail to renew its lease before
-                    another pod takes over, 2 to 60 seconds. Lower values fail over faster but tolerate shorter delays.
-                    Default: 3."
+                  description: "With Strict or Confirmed ordering, how long the pod that issues numbers may be unresponsive before another
+                    pod takes over, 2 to 60 seconds. Lower values fail over faster but tolerate shorter delays. Default:
+                    3."
                   minimum: 2
                   maximum: 60
                   format: int32
                   default: 3
                 outageBudgetSeconds:
                   type: integer
-                  description: "With Unique ordering, how long each pod can keep issuing numbers during a store outage, 0 to 86400
-                    seconds. Pods reserve enough numbers for this period at the current request rate. Default: 600."
+                  description: "With Strict or Unique ordering, how long the pods can keep issuing numbers during an outage of the store
+                    or the API server, 0 to 86400 seconds. Pods reserve enough numbers for this period at the current
+                    request rate. Default: 600."
                   minimum: 0
                   maximum: 86400
                   format: int32

@@ -92,14 +92,12 @@ describe('the allocator under faults, in virtual time', () => {
     // The first failover loses renewals, so another process takes over early. The second one loses that takeover, and
     // the first holder resumes within its lease.
     const faults: Fault[] = [
-      { at: 4_180, kind: 'partition', process: 1, ms: 1_662 },
-      { at: 4_610, kind: 'pause', process: 2, ms: 1_580 },
-      { at: 4_676, kind: 'failover', process: 0, ms: 65 },
-      { at: 5_026, kind: 'apiOutage', process: 2, ms: 101 },
-      { at: 5_124, kind: 'deafness', process: 1, ms: 126 },
-      { at: 5_645, kind: 'failover', process: 0, ms: 81 },
+      { at: 3_866, kind: 'partition', process: 1, ms: 1_296 },
+      { at: 4_542, kind: 'pause', process: 2, ms: 1_256 },
+      { at: 4_627, kind: 'failover', process: 0, ms: 65 },
+      { at: 5_721, kind: 'failover', process: 0, ms: 81 },
     ];
-    const answers = simulate({ core, ordering: 'Confirmed', seed: 1_757_158_447, faults });
+    const answers = simulate({ core, ordering: 'Confirmed', seed: 13_833, faults });
     expect(findViolation(answers, 'Confirmed')).toBeUndefined();
     expect(new Set(answers.map(({ epoch }) => epoch))).toEqual(new Set([1n, 2n]));
   });

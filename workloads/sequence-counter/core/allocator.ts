@@ -1,7 +1,7 @@
 import { type Claim, claimOf, EPOCH_MARK, isContested } from './claim.ts';
 import { type BatchState, Confirmations } from './confirmations.ts';
-import { type Identity, identityText, isPredecessor } from './identity.ts';
-import { expiryOf, type HeldLease, heldLease, type Instant, isLeaseValid } from './lease-clock.ts';
+import { type Identity, identityText } from './identity.ts';
+import type { Instant } from './lease-clock.ts';
 import { Pool, type PoolLimits } from './pool.ts';
 import {
   type Author,
@@ -17,6 +17,9 @@ import {
   reserveOnly,
 } from './record.ts';
 import { type Floor, type LedgerSnapshot, newMemory, regression, remember } from './regression-check.ts';
+import { type Heartbeat, rosterOf } from './roster.ts';
+import { Succession } from './succession.ts';
+import { initialTerms, type LeaseTerms, Tenure, type TenureOptions } from './tenure.ts';
 import { larger, type Marks, type Range } from './value.ts';
 
 /**
@@ -33,6 +36,8 @@ export interface AllocatorOptions {
   readonly counters: readonly CounterConfig[];
   /** How long other replicas wait for an unresponsive holder, in ms. `Unique` has no holder. */
   readonly leaseMs: number;
+  /** How long the holder serves without the store, in ms. If it is set, `heartbeat` must be called. See `Tenure`. */
+  readonly outageMs?: number;
   readonly pool: PoolLimits;
   /** Returns a string that is unique across all writes. */
   readonly newNonce: () => string;
@@ -81,7 +86,7 @@ interface KnownLedger extends LedgerSnapshot {
 
 interface Write {
   readonly kind: 'write';
-  readonly purpose: 'acquire' | 'renew' | 'reserve' | 'release';
+  readonly purpose: 'acquire' | 'renew' | 'reserve' | 'release' | 'join';
   readonly sentAt: Instant;
   readonly over: LedgerSnapshot;
   readonly record: LedgerRecord;
@@ -93,6 +98,7 @@ interface Write {
 interface Read {
   readonly kind: 'read';
   readonly withFloor: boolean;
+  readonly sentAt: Instant;
   readonly confirms: number;
 }
 
@@ -118,8 +124,6 @@ const CONFIRM_MS = 10;
 const MAX_POLL_MS = 500;
 const VACANT_POLL_MS = 50;
 const IDLE_POLL_MS = 10_000;
-/** After a handover, other replicas wait this long so that the designated successor can acquire the ledger first. */
-const SUCCESSOR_HEAD_START_MS = 300;
 /**
  * The final check before a takeover needs several reads, so it starts this long before the lease expires. If the holder
  * renews after those reads, the takeover's write fails.
@@ -139,8 +143,11 @@ const BLOCKS_PER_RANGE = 16n;
  * Clocks affect only ordering and availability.
  */
 export class Allocator {
+  /** The identity of this process in the ledger. */
+  readonly self: string;
+  readonly succession: Succession;
   private readonly options: AllocatorOptions;
-  private readonly self: string;
+  private readonly tenureOptions: TenureOptions;
   private readonly counters: Map<string, Counter>;
   private readonly memory = newMemory();
   private known: KnownLedger | undefined;
@@ -153,7 +160,7 @@ export class Allocator {
   private pendingClaim: PendingClaim | undefined;
   /** Whether the last action was a read that checked the ledger against the floor. */
   private isJustChecked = false;
-  private lease: HeldLease | undefined;
+  private tenure: Tenure | undefined;
   /** The nonce of the write that last acquired or renewed the lease. */
   private leaseNonce = '';
   /** The epoch in which the pooled numbers were reserved, or undefined before the ledger is acquired. */
@@ -163,7 +170,10 @@ export class Allocator {
   private readonly confirmations = new Confirmations();
   private confirmAt = 0;
   private refusalReason: string | undefined;
-  private invited = false;
+  /** Whether the last store call found the store unavailable. */
+  private isOutage = false;
+  /** The monotonic time (ms) at which a store call or a claim last failed. */
+  private failedAt = Number.NEGATIVE_INFINITY;
   private stopping = false;
   private isReleased = false;
   private pollAt = 0;
@@ -173,6 +183,8 @@ export class Allocator {
   constructor(options: AllocatorOptions) {
     this.options = options;
     this.self = identityText(options.identity);
+    this.tenureOptions = { self: this.self, leaseMs: options.leaseMs, outageMs: options.outageMs ?? 0 };
+    this.succession = new Succession(options.identity, options.leaseMs);
     this.counters = new Map(
       options.counters.map((config) => [
         config.name,
@@ -190,11 +202,16 @@ export class Allocator {
     if (counter === undefined) throw new Error(`Counter ${name} is not configured.`);
     if (this.refusalReason !== undefined) return { kind: 'regressed', reason: this.refusalReason };
     if (!this.mayIssue(now)) return { kind: 'elsewhere' };
-    const ranges = counter.pool.take(count);
+    const ranges = counter.pool.take(count, now.monotonic);
     if (ranges === undefined || this.epoch === undefined) {
       return { kind: this.isFullyReserved(counter) ? 'exhausted' : 'refill' };
     }
-    const taken = { kind: 'taken', ranges, epoch: this.epoch, low: counter.pool.low } as const;
+    const taken = {
+      kind: 'taken',
+      ranges,
+      epoch: this.epoch,
+      low: counter.pool.low || counter.pool.isShort(now.monotonic),
+    } as const;
     return this.options.ordering === 'Confirmed' ? { ...taken, batch: this.confirmations.join() } : taken;
   }
 
@@ -234,27 +251,56 @@ export class Allocator {
       return;
     }
     this.outdated = true;
-    if (this.lease !== undefined) this.dropLeaseAndNumbers();
+    if (this.tenure !== undefined) this.dropLeaseAndNumbers();
   }
 
   /** Reports that the claim could not be recorded or compared. */
   claimFailed(claim: Claim, now: Instant): void {
     if (this.pendingClaim?.claim !== claim) return;
+    this.failedAt = now.monotonic;
     if (this.stopping) this.pendingClaim = undefined;
     else this.pendingClaim.dueAt = now.monotonic + MAX_RETRY_MS;
   }
 
+  /**
+   * Returns the heartbeat for the connected `peers` (see `Tenure.connect`), or undefined if this process is not the
+   * holder. Call it every `HEARTBEAT_MS`, and `next` afterward.
+   */
+  heartbeat(peers: readonly string[], now: Instant): Heartbeat | undefined {
+    const { tenure, tenureOptions } = this;
+    if (tenure === undefined || tenureOptions.outageMs === 0) return undefined;
+    tenure.connect(peers, now);
+    if (this.isBridging) tenure.bridgeOutage(now);
+    const needsStore = this.options.ordering === 'Confirmed';
+    const isDry = [...this.counters.values()].some(({ pool, waiting }) => waiting > pool.left);
+    const hasFailed = now.monotonic < this.failedAt + tenureOptions.leaseMs;
+    return { members: tenure.required, isStuck: hasFailed && (needsStore || isDry || !this.mayIssue(now)) };
+  }
+
+  /** Returns whether this process answers the holder's heartbeat with a promise. */
+  promise(heartbeat: Heartbeat, now: Instant): boolean {
+    return this.known !== undefined && this.succession.promise(heartbeat, this.known.record, !this.isOutage, now);
+  }
+
+  /** Reports a promise for the heartbeat that was sent at `sentAt`. */
+  promised(identity: string, sentAt: Instant): void {
+    this.tenure?.promised(identity, sentAt);
+  }
+
   private nextStoreCall(now: Instant): AllocatorAction {
     if (this.callInFlight !== undefined) return { kind: 'wait', until: Number.POSITIVE_INFINITY };
-    if (this.lease !== undefined && !isLeaseValid(this.lease, now)) this.dropLeaseAndNumbers();
+    if (this.tenure?.isOver(now)) this.dropLeaseAndNumbers();
     if (now.monotonic < this.retryAt) return { kind: 'wait', until: this.retryAt };
-    if (this.known === undefined || this.outdated) return this.read(this.lease === undefined);
-    if (this.refusalReason !== undefined) return this.read(true);
-    return this.options.ordering === 'Unique' ? this.nextUnique(this.known, now) : this.nextWithLease(this.known, now);
+    // The store may return with lost writes, or a user may abandon it. Only the records outside it reveal either.
+    if (this.isBridging) return this.read(true, now);
+    if (this.known === undefined || this.outdated) return this.read(this.tenure === undefined, now);
+    if (this.refusalReason !== undefined) return this.read(true, now);
+    if (this.options.ordering === 'Unique') return this.nextUnique(this.known, now);
+    return this.tenure ? this.nextAsHolder(this.tenure, this.known, now) : this.nextAsFollower(this.known, now);
   }
 
   readDone(snapshot: LedgerSnapshot | undefined, floor: Floor | undefined, now: Instant): void {
-    const { withFloor, confirms } = this.finishRead();
+    const { withFloor, sentAt, confirms } = this.finishRead();
     this.outdated = false;
     this.retryMs = FIRST_RETRY_MS;
     const unresolvedWrite = this.unresolvedWrite;
@@ -275,9 +321,13 @@ export class Allocator {
     const wasApplied = unresolvedWrite !== undefined && snapshot.record.nonce === unresolvedWrite.record.nonce;
     this.updateKnownLedger(snapshot, withFloor || (this.holds(now) && (wasApplied || this.wasChecked(snapshot))), now);
     if (wasApplied) this.onWriteApplied(unresolvedWrite);
-    if (this.lease === undefined) return;
-    if (this.showsLease(snapshot.record)) this.confirmations.confirm(confirms);
-    else this.dropLeaseAndNumbers();
+    if (this.tenure === undefined) return;
+    if (!this.showsLease(snapshot.record)) {
+      this.dropLeaseAndNumbers();
+      return;
+    }
+    this.tenure.read(snapshot.record, sentAt, withFloor, now);
+    if (withFloor || this.holds(now)) this.confirmations.confirm(confirms);
   }
 
   /** Reports that a read showed that the ledger must not be used. No numbers are issued until a later read succeeds. */
@@ -287,9 +337,10 @@ export class Allocator {
     this.stopIssuing(reason, now);
   }
 
-  readFailed(now: Instant): void {
+  /** `isRejected` means that the store is available, but does not accept this process. */
+  readFailed(now: Instant, isRejected = false): void {
     this.finishRead();
-    this.backOff(now);
+    this.backOff(now, isRejected);
   }
 
   /** Reports that the write succeeded and that the ledger now has this version. */
@@ -298,7 +349,7 @@ export class Allocator {
     this.retryMs = FIRST_RETRY_MS;
     const snapshot = { record: write.record, version, id: write.over.id };
     remember(snapshot, this.memory);
-    this.updateKnownLedger(snapshot, true, now);
+    this.updateKnownLedger(snapshot, write.purpose !== 'join', now);
     this.onWriteApplied(write);
   }
 
@@ -315,14 +366,14 @@ export class Allocator {
    * Reports that the write got no response. It may have been applied, or may still be. Its numbers stay unused until a
    * read confirms it.
    */
-  writeUnknown(now: Instant): void {
+  writeUnknown(now: Instant, isRejected = false): void {
     this.writeConflict();
-    this.backOff(now);
+    this.backOff(now, isRejected);
   }
 
   /** Reports that the holder has released the ledger and chosen this process as its successor. */
   invite(): void {
-    this.invited = true;
+    this.succession.isInvited = true;
     this.nudge();
   }
 
@@ -346,7 +397,7 @@ export class Allocator {
     const record = this.known?.record;
     return {
       holds: this.holds(now),
-      deadlineInMs: this.lease === undefined ? undefined : this.lease.deadline - now.monotonic,
+      deadlineInMs: this.tenure && this.tenure.deadline - now.monotonic,
       refusalReason: this.refusalReason,
       record,
       seenMarks: this.memory.highs,
@@ -364,8 +415,14 @@ export class Allocator {
     this.retryAt = now.monotonic + MAX_RETRY_MS;
   }
 
+  /** Whether this process is a holder that continues although its last store call found the store unavailable. */
+  private get isBridging(): boolean {
+    const mayBridge = this.options.ordering === 'Strict' && this.tenureOptions.outageMs > 0;
+    return mayBridge && this.isOutage && this.tenure !== undefined;
+  }
+
   private holds(now: Instant): boolean {
-    return this.lease !== undefined && isLeaseValid(this.lease, now);
+    return this.tenure?.isExclusive(now) === true;
   }
 
   /**
@@ -389,30 +446,41 @@ export class Allocator {
     return this.options.ordering === 'Unique' || this.holds(now);
   }
 
-  private nextWithLease(known: KnownLedger, now: Instant): AllocatorAction {
-    if (this.lease !== undefined) {
-      // A ledger that names this process but differs from its last write may be an old copy from before a takeover.
-      if (!known.floorChecked) return this.read(true);
-      // Wait for a pending claim, so that its blocks can be returned too.
-      if (this.stopping && this.pendingClaim === undefined) return this.release(known, now);
-      const demands = this.demands(known, now);
-      const renewAt = this.lease.sentAt.monotonic + this.options.leaseMs / 4;
-      if (demands.length === 0 && now.monotonic < renewAt) {
-        const confirmAt = this.confirmations.areOpen ? this.confirmAt : Number.POSITIVE_INFINITY;
-        if (now.monotonic < confirmAt) return { kind: 'wait', until: Math.min(renewAt, confirmAt) };
-        this.confirmAt = now.monotonic + CONFIRM_MS;
-        return this.read(false);
-      }
-      const author = this.author();
-      return this.write('renew', known, renew(known.record, author, demands), now);
+  private nextAsHolder(tenure: Tenure, known: KnownLedger, now: Instant): AllocatorAction {
+    // A ledger that names this process may be an old copy from before a takeover, if it differs from the last write or
+    // if a takeover was possible.
+    if (!known.floorChecked || !(this.holds(now) || this.isJustChecked)) return this.read(true, now);
+    // Wait for a pending claim, so that its blocks can be returned too.
+    if (this.stopping && this.pendingClaim === undefined) return this.release(known, now);
+    const demands = this.demands(known, now);
+    const renewAt = tenure.renewAt(known.record, now);
+    if (demands.length > 0 || now.monotonic >= renewAt || !this.holds(now)) {
+      const renewal = renew(known.record, this.author(tenure.terms(now)), demands);
+      tenure.renewing(renewal.record, now);
+      return this.write('renew', known, renewal, now);
     }
-    if (this.stopping) this.isReleased = true;
-    const takeoverAt = this.stopping ? Number.POSITIVE_INFINITY : this.takeoverAt(known);
+    const confirmAt = this.confirmations.areOpen ? this.confirmAt : Number.POSITIVE_INFINITY;
+    // Without periodic renewals, only reads reveal a new member or a regression.
+    const pollAt = rosterOf(known.record)?.isResponsive === true ? this.pollAt : Number.POSITIVE_INFINITY;
+    if (now.monotonic < Math.min(confirmAt, pollAt))
+      return { kind: 'wait', until: Math.min(renewAt, confirmAt, pollAt) };
+    this.confirmAt = now.monotonic + CONFIRM_MS;
+    return this.read(false, now);
+  }
+
+  private nextAsFollower(known: KnownLedger, now: Instant): AllocatorAction {
+    if (this.stopping) {
+      this.isReleased = true;
+      return this.poll(now, Number.POSITIVE_INFINITY);
+    }
+    const joined = this.succession.joined(known.record);
+    if (joined !== undefined) return this.write('join', known, { record: joined, blocks: new Map() }, now);
+    const takeoverAt = this.succession.takeoverAt(known.record, known.changedAt);
     const prepareAt = known.record.holder === '' ? takeoverAt : takeoverAt - PREPARE_MS;
     if (now.monotonic < prepareAt) return this.poll(now, prepareAt);
     // Before a takeover, read the ledger again and check it for a rollback, because it may have changed while this
     // process was paused.
-    if (!known.floorChecked) return this.read(true);
+    if (!known.floorChecked) return this.read(true, now);
     if (now.monotonic < takeoverAt) return { kind: 'wait', until: takeoverAt };
     return this.acquire(known, this.demands(known, now), now);
   }
@@ -422,7 +490,7 @@ export class Allocator {
     const demands = this.demands(known, now);
     if (demands.length === 0) return this.poll(now, Number.POSITIVE_INFINITY);
     // A write over the cached version would also succeed in a store that has lost another process's reservation.
-    if (!this.isJustChecked) return this.read(true);
+    if (!this.isJustChecked) return this.read(true, now);
     if (this.epoch === undefined) return this.acquire(known, demands, now);
     return this.write('reserve', known, reserveOnly(known.record, this.author(), demands), now);
   }
@@ -430,24 +498,16 @@ export class Allocator {
   /** Starts an epoch above the ledger's, and above those that the store may have lost. */
   private acquire(known: KnownLedger, demands: readonly Demand[], now: Instant): AllocatorAction {
     const record = { ...known.record, epoch: larger(known.record.epoch, this.claimedEpoch) };
-    const holds = this.options.ordering !== 'Unique';
-    return this.write('acquire', known, acquire(record, this.author(), demands, holds), now);
-  }
-
-  /** Returns the monotonic time (ms) from which this process may attempt a takeover. */
-  private takeoverAt({ record, changedAt }: KnownLedger): number {
-    const { holder, epoch } = record;
-    // A write that this process considered lost may have been applied after all.
-    if (holder === this.self || isPredecessor(holder, this.options.identity)) return 0;
-    if (holder === '') return epoch === 0n || this.invited ? 0 : changedAt + SUCCESSOR_HEAD_START_MS;
-    return expiryOf(changedAt, Math.max(record.leaseMs, this.options.leaseMs));
+    const author = this.author(initialTerms(this.tenureOptions, record));
+    this.succession.attempt(record);
+    return this.write('acquire', known, acquire(record, author, demands, this.options.ordering !== 'Unique'), now);
   }
 
   private demands({ record }: KnownLedger, now: Instant): Demand[] {
     if (this.pendingClaim !== undefined || this.stopping) return [];
     const demands: Demand[] = [];
     for (const { config, pool, waiting } of this.counters.values()) {
-      const isShort = this.options.ordering === 'Unique' && pool.isShort(now.monotonic);
+      const isShort = pool.isShort(now.monotonic);
       const isNeeded = pool.low || waiting > pool.left;
       if (!isNeeded && !isShort) continue;
       const remaining = remainingNumbers(record, config);
@@ -459,9 +519,9 @@ export class Allocator {
     return demands;
   }
 
-  private author(): Author {
-    const { endpoint, leaseMs, newNonce } = this.options;
-    return { identity: this.self, leaseMs, nonce: newNonce(), ...(endpoint !== undefined && { endpoint }) };
+  private author(terms: LeaseTerms = { leaseMs: this.options.leaseMs }): Author {
+    const { endpoint, newNonce } = this.options;
+    return { identity: this.self, ...terms, nonce: newNonce(), ...(endpoint !== undefined && { endpoint }) };
   }
 
   private write(
@@ -505,8 +565,9 @@ export class Allocator {
   }
 
   private onWriteApplied({ purpose, sentAt, over, record, blocks, confirms }: Write): void {
+    if (purpose === 'join') return;
     // The compare-and-swap succeeded, which confirms that no other process had taken over the ledger before this write.
-    if (purpose !== 'acquire' && this.lease !== undefined) this.confirmations.confirm(confirms);
+    if (purpose !== 'acquire' && this.tenure !== undefined) this.confirmations.confirm(confirms);
     if (purpose === 'release') {
       this.dropLeaseAndNumbers();
       this.isReleased = true;
@@ -514,12 +575,13 @@ export class Allocator {
     }
     // The lease expired while the outcome of this renewal was unknown, and the reserved numbers were discarded. Ignore
     // the renewal's blocks. The process must acquire the ledger again and reserve higher numbers.
-    if (purpose === 'renew' && this.lease === undefined) return;
+    if (purpose === 'renew' && this.tenure === undefined) return;
     if (this.options.ordering !== 'Unique') {
       if (purpose === 'acquire') this.dropLeaseAndNumbers();
-      this.lease = heldLease(sentAt, this.options.leaseMs);
+      if (this.tenure === undefined) this.tenure = new Tenure(this.tenureOptions, record, sentAt);
+      else this.tenure.renewed(record, sentAt);
       this.leaseNonce = record.nonce;
-      this.invited = false;
+      this.succession.isInvited = false;
     }
     this.epoch = record.epoch;
     if (blocks.size > 0) this.pendingClaim = { claim: claimOf(blocks, over.record, record), dueAt: 0 };
@@ -541,7 +603,7 @@ export class Allocator {
    * may have issued larger numbers.
    */
   private dropLeaseAndNumbers(): void {
-    this.lease = undefined;
+    this.tenure = undefined;
     this.epoch = undefined;
     this.pendingClaim = undefined;
     this.confirmations.lose();
@@ -561,11 +623,12 @@ export class Allocator {
     const before = this.known;
     // Compare nonces, because the version also changes when the ledger is labeled or migrated to another store.
     const same = before !== undefined && before.record.nonce === snapshot.record.nonce && before.id === snapshot.id;
-    this.known = { ...snapshot, changedAt: same ? before.changedAt : now.monotonic, floorChecked };
+    const hasJoined = same && !this.succession.isListed(before.record) && this.succession.isListed(snapshot.record);
+    this.known = { ...snapshot, changedAt: same && !hasJoined ? before.changedAt : now.monotonic, floorChecked };
   }
 
-  private read(withFloor: boolean): AllocatorAction {
-    this.callInFlight = { kind: 'read', withFloor, confirms: this.confirmations.begin() };
+  private read(withFloor: boolean, sentAt: Instant): AllocatorAction {
+    this.callInFlight = { kind: 'read', withFloor, sentAt, confirms: this.confirmations.begin() };
     return this.callInFlight;
   }
 
@@ -576,7 +639,7 @@ export class Allocator {
   private poll(now: Instant, until: number): AllocatorAction {
     // With `Unique`, a write may follow any read, so every read includes the rollback check. Other orderings check for
     // a rollback before a takeover.
-    if (now.monotonic >= this.pollAt) return this.read(this.options.ordering === 'Unique');
+    if (now.monotonic >= this.pollAt) return this.read(this.options.ordering === 'Unique', now);
     return { kind: 'wait', until: Math.min(this.pollAt, until) };
   }
 
@@ -587,7 +650,9 @@ export class Allocator {
     return Math.min(this.options.leaseMs / 6, MAX_POLL_MS);
   }
 
-  private backOff(now: Instant): void {
+  private backOff(now: Instant, isRejected: boolean): void {
+    this.isOutage = !isRejected;
+    this.failedAt = now.monotonic;
     this.retryAt = now.monotonic + this.retryMs;
     this.retryMs = Math.min(this.retryMs * 2, MAX_RETRY_MS);
   }
@@ -595,6 +660,7 @@ export class Allocator {
   private finishRead(): Read {
     const callInFlight = this.callInFlight;
     if (callInFlight?.kind !== 'read') throw new Error('A read result was reported, but no ledger read is in flight.');
+    this.isOutage = false;
     this.callInFlight = undefined;
     return callInFlight;
   }
@@ -603,6 +669,7 @@ export class Allocator {
     const callInFlight = this.callInFlight;
     if (callInFlight?.kind !== 'write')
       throw new Error('A write result was reported, but no ledger write is in flight.');
+    this.isOutage = false;
     this.callInFlight = undefined;
     return callInFlight;
   }

@@ -12,6 +12,14 @@ export function identityText({ pod, podUid, processNonce }: Identity): string {
   return `${pod}/${podUid}/${processNonce}`;
 }
 
+export function podOf(identity: string): string {
+  return identity.split('/')[0] ?? '';
+}
+
+export function podUidOf(identity: string): string | undefined {
+  return identity.split('/')[1];
+}
+
 /**
  * Returns whether `holder` is an earlier process of this pod. If so, it has exited, because a pod runs one instance of
  * a container at a time.

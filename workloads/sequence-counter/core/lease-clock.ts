@@ -20,11 +20,11 @@ export interface HeldLease {
 
 /**
  * Computes the lease deadline from the time when the successful request was *sent*. Another replica starts its own
- * timer when it observes the write, which is always later. The deadline is shortened by 5% and 200 ms to allow for
+ * timer when it observes the write, which is always later. The deadline is shortened by 5% and a margin to allow for
  * clock drift.
  */
-export function heldLease(sentAt: Instant, leaseMs: number): HeldLease {
-  return { deadline: sentAt.monotonic + leaseMs * (1 - RATE_ERROR) - MARGIN_MS, sentAt };
+export function heldLease(sentAt: Instant, leaseMs: number, marginMs = MARGIN_MS): HeldLease {
+  return { deadline: sentAt.monotonic + leaseMs * (1 - RATE_ERROR) - marginMs, sentAt };
 }
 
 /**
@@ -36,14 +36,10 @@ export function isLeaseValid(lease: HeldLease, now: Instant): boolean {
   const { sentAt, deadline } = lease;
   // The monotonic clock may stop in a suspended machine, and the wall clock may be set. If they differ too much, trust
   // neither. Otherwise use the one that advanced more, so that a short suspension does not consume the margin.
-  const drift = now.wall - sentAt.wall - (now.monotonic - sentAt.monotonic);
-  return now.monotonic + Math.max(drift, 0) < deadline && Math.abs(drift) <= MAX_CLOCK_DRIFT_MS;
-}
-
-/**
- * Returns the monotonic time in ms at which another replica may take over a record that it last saw change at
- * `observedAt`.
- */
-export function expiryOf(observedAt: number, leaseMs: number): number {
-  return observedAt + leaseMs;
+  const elapsed = now.monotonic - sentAt.monotonic;
+  const drift = now.wall - sentAt.wall - elapsed;
+  return (
+    now.monotonic + Math.max(drift, 0) < deadline &&
+    Math.abs(drift) <= Math.max(MAX_CLOCK_DRIFT_MS, elapsed * RATE_ERROR)
+  );
 }

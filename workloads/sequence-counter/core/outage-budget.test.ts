@@ -8,8 +8,8 @@ const BUDGET_SECONDS = 600;
 const TICK_MS = 100;
 const counters = [{ name: 'default', start: 1n, step: 1n }];
 
-test.each([10, 1_000, 10_000])(
-  'at %i numbers per second, the reserved numbers cover the outage budget after one minute',
+test.each([0.2, 1, 2.5, 10, 1_000, 10_000])(
+  'at %d numbers per second, the reserved numbers cover the outage budget after ten seconds',
   (rate) => {
     const allocator = new Allocator({
       ordering: 'Unique',
@@ -32,17 +32,19 @@ test.each([10, 1_000, 10_000])(
       }
       return drive(now);
     };
-    const count = (rate * TICK_MS) / 1_000;
+    drive({ monotonic: 0, wall: 0 });
+    const tickMs = Math.max(TICK_MS, 1_000 / rate);
+    const count = (rate * tickMs) / 1_000;
     allocator.want('default', count);
     const secondsReserved: number[] = [];
-    for (let ms = 0, dueMs = 0; ms < 3_600_000; ms += TICK_MS) {
+    for (let ms = 0, dueMs = 0; ms < 3_600_000; ms += tickMs) {
       const now = { monotonic: ms, wall: ms };
       const taken = allocator.take('default', count, now);
-      if (ms >= 60_000) secondsReserved.push((allocator.view(now).reservedNumbers.get('default') ?? 0) / rate);
+      if (ms > 10_000) secondsReserved.push((allocator.view(now).reservedNumbers.get('default') ?? 0) / rate);
       if (taken.kind !== 'taken' || taken.low || ms >= dueMs) dueMs = drive(now);
     }
     expect(Math.min(...secondsReserved)).toBeGreaterThanOrEqual(BUDGET_SECONDS);
     // Limit the reserved numbers, because they become a gap if the process crashes.
-    expect(Math.max(...secondsReserved)).toBeLessThan(4 * BUDGET_SECONDS);
+    expect(Math.max(...secondsReserved)).toBeLessThan((rate < 1 ? 5 : 4) * BUDGET_SECONDS);
   },
 );

@@ -35,7 +35,7 @@ describe('a pool', () => {
             model.push(...valuesOf([{ first, count: operation.count }], step));
             high = first + BigInt(operation.count) * step;
           } else {
-            const taken = pool.take(operation.count);
+            const taken = pool.take(operation.count, 0);
             if (operation.count > model.length) expect(taken).toBeUndefined();
             else expect(valuesOf(taken ?? [], step)).toEqual(model.splice(0, operation.count));
           }
@@ -52,9 +52,9 @@ describe('a pool', () => {
     const pool = new Pool(1n, limits);
     expect(pool.low).toBe(true);
     pool.refill({ first: 1n, count: 100 }, 0);
-    pool.take(49);
+    pool.take(49, 0);
     expect(pool.low).toBe(false);
-    pool.take(1);
+    pool.take(1, 0);
     expect(pool.low).toBe(true);
   });
 
@@ -72,7 +72,7 @@ describe('a pool', () => {
     for (let second = 0; second < 60; second += 1) {
       now += 1_000;
       refill(1_000);
-      pool.take(1_000);
+      pool.take(1_000, now);
     }
     expect(pool.blockSize(now, 0)).toBeGreaterThan(40_000);
     expect(pool.blockSize(now, 0)).toBeLessThan(70_000);

@@ -8,8 +8,8 @@ export interface PoolLimits {
   readonly largestBlock: number;
 }
 
-/** Time constant of the rate estimate in ms. */
-const RATE_WINDOW_MS = 10_000;
+/** The request rate is the average of the current second and this many before it. */
+const RATE_SECONDS = 10;
 /**
  * If a block of numbers is used up in less than this time, the next block is at least twice as large, regardless of the
  * average request rate.
@@ -26,9 +26,9 @@ export class Pool {
   private ranges: Range[] = [];
   private remaining = 0;
   private lastBlock = 0;
-  private takenSinceRefill = 0;
   private refilledAt: number | undefined;
-  private ratePerMs = 0;
+  /** How many numbers were taken in each recent second of the monotonic clock. */
+  private taken: { readonly second: number; count: number }[] = [];
 
   constructor(step: bigint, limits: PoolLimits) {
     this.step = step;
@@ -51,14 +51,14 @@ export class Pool {
    */
   isShort(now: number): boolean {
     const { horizonSeconds, largestBlock } = this.limits;
-    return this.remaining * 2 < Math.min(this.rateAt(now) * 1000 * horizonSeconds, largestBlock);
+    return this.remaining * 2 < Math.min(this.rateAt(now) * horizonSeconds, largestBlock);
   }
 
   /** Takes `count` numbers as ascending ranges. If fewer remain, it takes none and returns undefined. */
-  take(count: number): Range[] | undefined {
+  take(count: number, now: number): Range[] | undefined {
     if (count > this.remaining) return undefined;
     this.remaining -= count;
-    this.takenSinceRefill += count;
+    this.measure(count, now);
     const taken: Range[] = [];
     let missing = count;
     while (missing > 0) {
@@ -75,7 +75,7 @@ export class Pool {
 
   /** Adds a newly reserved block. `now` is the monotonic time in ms. */
   refill(block: Range, now: number): void {
-    this.measure(now);
+    this.refilledAt = now;
     this.ranges.push(block);
     this.remaining += block.count;
     this.lastBlock = block.count;
@@ -87,7 +87,7 @@ export class Pool {
     const lasted = this.refilledAt === undefined ? Number.POSITIVE_INFINITY : now - this.refilledAt;
     const rate = this.rateAt(now);
     const doubled = lasted < SHORT_LIVED_MS ? this.lastBlock * 2 : 0;
-    const wanted = Math.max(rate * 1000 * horizonSeconds, doubled, smallestBlock);
+    const wanted = Math.max(rate * horizonSeconds, doubled, smallestBlock);
     return Math.ceil(Math.max(Math.min(wanted, largestBlock), waiting));
   }
 
@@ -112,24 +112,21 @@ export class Pool {
     this.lastBlock = 0;
   }
 
+  /** Returns the recent request rate, in numbers per second. */
   private rateAt(now: number): number {
-    if (this.refilledAt === undefined) return 0;
-    const elapsed = Math.max(now - this.refilledAt, 1);
-    const weight = 1 - Math.exp(-elapsed / RATE_WINDOW_MS);
-    return this.ratePerMs + (this.takenSinceRefill / elapsed - this.ratePerMs) * weight;
+    const since = Math.floor(now / 1_000) - RATE_SECONDS;
+    return this.taken.reduce((sum, { second, count }) => (second < since ? sum : sum + count), 0) / RATE_SECONDS;
   }
 
-  private measure(now: number): void {
-    this.ratePerMs = this.rateAt(now);
-    this.takenSinceRefill = 0;
-    this.refilledAt = now;
+  private measure(count: number, now: number): void {
+    const second = Math.floor(now / 1_000);
+    const current = this.taken.at(-1);
+    if (current?.second === second) current.count += count;
+    else this.taken = [...this.taken.slice(-RATE_SECONDS), { second, count }];
   }
 }
 
-/**
- * Safety margins for the numbers that are reserved to cover a store outage. A replica compares its remaining numbers
- * with its request rate only every ten seconds, and the rate estimate may be off by a few percent.
- */
+/** Safety margins for the numbers that are reserved to cover a store outage, because the request rate varies. */
 const SLACK = { seconds: 15, factor: 1.05 };
 
 /**

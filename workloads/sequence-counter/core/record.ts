@@ -2,6 +2,20 @@ import { alignUp, MAX_VALUE, type NumberFormat, type SeriesSettings } from '@slu
 import type { Cycle } from './cycle.ts';
 import { larger, type Marks, type Range } from './value.ts';
 
+/**
+ * The replicas that may replace an unresponsive holder after one lease duration. All others must wait for the record's
+ * `leaseMs`, which covers the outage budget. The holder therefore needs no writes to keep its lease, only a promise
+ * from every member that it will not take over. See docs/development/decisions/0056-holder-roster.md.
+ */
+export interface Roster {
+  /** The identities of the members. The holder is the first. */
+  readonly members: readonly string[];
+  /** The holder's lease duration, in ms. */
+  readonly leaseMs: number;
+  /** Whether all members were giving promises. The write then binds them only for `PROMISE_MS`, and not for `leaseMs`. */
+  readonly isResponsive: boolean;
+}
+
 /** The configuration of one counter. The ledger may have been written with another start or step. */
 export interface CounterConfig {
   readonly name: string;
@@ -50,8 +64,9 @@ export interface LedgerRecord {
   /** The identity of the holder (`Strict` and `Confirmed`), or '' if there is none. */
   readonly holder: string;
   readonly endpoint?: HolderEndpoint;
-  /** How long other replicas wait for an unresponsive holder, in ms. */
+  /** How long a replica that is not on the roster waits for an unresponsive holder, in ms. */
   readonly leaseMs: number;
+  readonly roster?: Roster;
   /** Identifies the last write, so that its author can tell whether a write with an unknown outcome was applied. */
   readonly nonce: string;
   readonly marks: ReadonlyMap<string, CounterMark>;
@@ -111,6 +126,7 @@ export interface Author {
   readonly identity: string;
   readonly endpoint?: HolderEndpoint;
   readonly leaseMs: number;
+  readonly roster?: Roster;
   readonly nonce: string;
 }
 
@@ -161,9 +177,9 @@ export function endOf({ first, count }: Range, step: bigint): bigint {
   return first + BigInt(count) * step;
 }
 
-function held(record: LedgerRecord, { identity, endpoint, leaseMs, nonce }: Author, epoch: bigint): LedgerRecord {
-  const { endpoint: _previous, ...kept } = record;
-  return { ...kept, epoch, holder: identity, leaseMs, nonce, ...(endpoint !== undefined && { endpoint }) };
+function held(record: LedgerRecord, { identity, ...terms }: Author, epoch: bigint): LedgerRecord {
+  const { endpoint: _previous, roster: _replaced, ...kept } = record;
+  return { ...kept, ...terms, epoch, holder: identity };
 }
 
 function reserve(record: LedgerRecord, demands: readonly Demand[]): Reservation {

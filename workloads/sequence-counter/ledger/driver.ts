@@ -1,12 +1,12 @@
 import type { Clock } from '@sluice/runtime/clock';
-import { deadlineSignal, unlessAborted } from '@sluice/runtime/kube';
+import { deadlineSignal, KubeApiError, unlessAborted } from '@sluice/runtime/kube';
 import type { Logger } from '@sluice/runtime/telemetry';
 import type { Allocator, AllocatorAction, TakeResult } from '../core/allocator.ts';
 import type { Claim } from '../core/claim.ts';
 import type { BatchState } from '../core/confirmations.ts';
 import type { Instant } from '../core/lease-clock.ts';
 import { LedgerRefused } from '../core/regression-check.ts';
-import { type Ledger, LedgerConflict } from './ledger.ts';
+import { type Ledger, LedgerConflict, LedgerInUse } from './ledger.ts';
 import type { Witness } from './witness.ts';
 
 export interface DriverOptions {
@@ -199,7 +199,7 @@ export class Driver {
       if (error instanceof LedgerRefused) return this.refuse(error.message);
       log.warn({ err: error }, 'Cannot read the ledger. Retrying.');
       this.readError = (error as Error).message;
-      allocator.readFailed(this.now());
+      allocator.readFailed(this.now(), isRejection(error));
       return 'unknown';
     }
   }
@@ -236,8 +236,14 @@ export class Driver {
       );
       const until = this.now().monotonic + this.options.timeoutMs + WRITE_ERROR_MS;
       this.writeError = { message: (error as Error).message, until };
-      allocator.writeUnknown(this.now());
+      allocator.writeUnknown(this.now(), isRejection(error));
       return 'unknown';
     }
   }
+}
+
+/** Whether the error shows that this process may have been replaced, such as the revoked token of a deleted pod. */
+function isRejection(error: unknown): boolean {
+  if (error instanceof KubeApiError) return error.status === 401 || error.status === 403;
+  return error instanceof LedgerInUse || (error instanceof Error && isRejection(error.cause));
 }

@@ -1,6 +1,6 @@
 import { HIGH_PREFIX, ledgerKeys, paddedValue, REST_PREFIX } from '@sluice/contract';
 import type { Lease } from '@sluice/runtime/kube';
-import type { CounterMark, LedgerRecord } from '../core/record.ts';
+import type { CounterMark, LedgerRecord, Roster } from '../core/record.ts';
 import { parseValue } from '../core/value.ts';
 
 // Converts between a ledger record and a Lease. Metadata that other clients add to the Lease is preserved.
@@ -13,6 +13,7 @@ export function recordOf(lease: Lease): LedgerRecord {
   const { holderIdentity = '', leaseDurationSeconds = 1 } = lease.spec ?? {};
   const address = annotations[ledgerKeys.holderAddress];
   const pin = annotations[ledgerKeys.holderPin];
+  const roster = annotations[ledgerKeys.roster];
   const moves = annotations[ledgerKeys.moves];
   const successor = annotations[ledgerKeys.successor];
   const unconfirmed = annotations[ledgerKeys.unconfirmed]?.split(',');
@@ -31,6 +32,7 @@ export function recordOf(lease: Lease): LedgerRecord {
     leaseMs: leaseDurationSeconds * 1000,
     marks,
     ...(address !== undefined && pin !== undefined && { endpoint: { address, pin } }),
+    ...(roster !== undefined && { roster: JSON.parse(roster) as Roster }),
     ...(moves !== undefined && { moves: Number(parseValue(moves)) }),
     ...(successor !== undefined && { successor }),
     ...(unconfirmed !== undefined && { unconfirmed }),
@@ -42,7 +44,7 @@ export function recordOf(lease: Lease): LedgerRecord {
  * are only informational.
  */
 export function leaseWith(record: LedgerRecord, over: Lease, nowMs: number): Lease {
-  const { holder, epoch, leaseMs, endpoint, moves, successor, unconfirmed } = record;
+  const { holder, epoch, leaseMs, endpoint, roster, moves, successor, unconfirmed } = record;
   const before = over.spec ?? {};
   const now = new Date(nowMs).toISOString().replace('Z', '000Z');
   const kept = Object.entries(over.metadata.annotations ?? {}).filter(([key]) => !isOurs(key));
@@ -65,6 +67,7 @@ export function leaseWith(record: LedgerRecord, over: Lease, nowMs: number): Lea
           [ledgerKeys.holderAddress]: endpoint.address,
           [ledgerKeys.holderPin]: endpoint.pin,
         }),
+        ...(roster !== undefined && { [ledgerKeys.roster]: JSON.stringify(roster) }),
         ...(moves !== undefined && { [ledgerKeys.moves]: paddedValue(BigInt(moves)) }),
         ...(successor !== undefined && { [ledgerKeys.successor]: successor }),
         ...(unconfirmed !== undefined && { [ledgerKeys.unconfirmed]: unconfirmed.join() }),

@@ -33,6 +33,9 @@ export class ExternalStoreError extends Error {
   override readonly name = 'OutsideError';
 }
 
+/** The external store is available, but another SequenceCounter uses the ledger. */
+export class LedgerInUse extends ExternalStoreError {}
+
 /** A write was rejected because the ledger has changed since it was read. */
 export class LedgerConflict extends Error {
   override readonly name = 'LedgerConflict';

@@ -6,7 +6,7 @@ import { chooseStart, type EarlierLedger, isUnplaced } from '../core/ledger-name
 import { CLOSED_FORMAT } from '../core/record.ts';
 import { LedgerRefused, type LedgerSnapshot } from '../core/regression-check.ts';
 import type { LeaseLedger } from './lease-ledger.ts';
-import { type ExternalLedgerStore, ExternalStoreError, LedgerConflict } from './ledger.ts';
+import { type ExternalLedgerStore, ExternalStoreError, LedgerConflict, LedgerInUse } from './ledger.ts';
 import { LedgerUse, sideRecord } from './ledger-use.ts';
 import type { HomeLedger, HomeSnapshot } from './movable-ledger.ts';
 
@@ -194,7 +194,7 @@ export class NamedLedger {
 
   private usableStore(): ExternalLedgerStore {
     const obstacle = this.isOutdated ? OUTDATED : this.use?.record.obstacle;
-    if (obstacle !== undefined) throw new ExternalStoreError(obstacle);
+    if (obstacle !== undefined) throw new LedgerInUse(obstacle);
     return this.current.store;
   }
 

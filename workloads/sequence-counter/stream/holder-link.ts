@@ -2,25 +2,29 @@ import { connect, type TLSSocket } from 'node:tls';
 import { createFrameDecoder, encodeFrame, type ProcessKey, pinOfPeer } from '@sluice/kit';
 import type { Clock } from '@sluice/runtime/clock';
 import type { Logger } from '@sluice/runtime/telemetry';
+import { podOf } from '../core/identity.ts';
 import type { HolderEndpoint } from '../core/record.ts';
+import type { Heartbeat } from '../core/roster.ts';
 import type { Grant } from '../core/value.ts';
 import { splitRanges } from '../core/value.ts';
 import type { RemoteSource } from '../gateway/dispenser.ts';
 import {
   decodeGrant,
   type Hello,
+  isHeartbeat,
   isNumberResponses,
   isReleased,
   type NumberRequests,
   type NumberResponse,
   PROTOCOL,
+  type PromiseMessage,
 } from './messages.ts';
 
 export interface HolderLinkOptions {
   readonly clock: Clock;
   readonly log: Logger;
   readonly key: ProcessKey;
-  readonly pod: string;
+  readonly identity: string;
   /** Returns the increment between consecutive numbers of a counter. */
   readonly stepOf: (counter: string) => bigint;
   /** The connection is closed if a request gets no response within this many ms, because the holder may be paused. */
@@ -29,6 +33,10 @@ export interface HolderLinkOptions {
   readonly onChange: () => void;
   /** Called when the connection to the holder is lost, which may mean that the holder has exited. */
   readonly onLost: () => void;
+  /** Called when the holder has proven its key, before it accepts or rejects this replica. */
+  readonly onHandshake: () => void;
+  /** Returns whether to answer the holder's heartbeat with a promise. */
+  readonly onHeartbeat: (heartbeat: Heartbeat) => boolean;
   /** Called when the holder has released the ledger. */
   readonly onReleased: (invited: boolean) => void;
 }
@@ -118,7 +126,7 @@ export class HolderLink implements RemoteSource {
   }
 
   private connect(target: HolderEndpoint): void {
-    const { key, log, pod } = this.options;
+    const { key, log, identity } = this.options;
     const { host, port } = hostAndPort(target.address);
     const socket = connect({
       host,
@@ -143,7 +151,8 @@ export class HolderLink implements RemoteSource {
         socket.destroy();
         return;
       }
-      const hello: Hello = { hello: { pod, protocol: PROTOCOL } };
+      this.options.onHandshake();
+      const hello: Hello = { hello: { pod: podOf(identity), protocol: PROTOCOL, identity } };
       socket.write(encodeFrame(hello));
     });
     const decode = createFrameDecoder((message) => this.receive(socket, message));
@@ -172,7 +181,10 @@ export class HolderLink implements RemoteSource {
       return;
     }
     if (socket !== this.socket) return;
-    if (isReleased(message)) {
+    if (isHeartbeat(message)) {
+      const promise: PromiseMessage = { promised: message.sentAt };
+      if (this.options.onHeartbeat(message)) socket.write(encodeFrame(promise));
+    } else if (isReleased(message)) {
       this.options.onReleased(message.invited);
     } else if (!this.ready) {
       // This is the welcome message, after which the holder accepts requests.

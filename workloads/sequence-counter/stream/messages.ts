@@ -1,6 +1,8 @@
 import { CodedError } from '@sluice/kit';
 import { Ajv } from 'ajv';
 import * as Type from 'typebox';
+import type { Instant } from '../core/lease-clock.ts';
+import type { Heartbeat } from '../core/roster.ts';
 import type { Grant } from '../core/value.ts';
 import { parseValue } from '../core/value.ts';
 import { counterErrors } from '../errors.ts';
@@ -10,9 +12,15 @@ export const PROTOCOL = 1;
 
 const name = Type.String({ maxLength: 63 });
 const decimal = Type.String({ pattern: '^\\d{1,20}$' });
+const identity = Type.String({ maxLength: 512 });
 
+/** A replica of release 1.0.0 sends no identity, and ignores heartbeats. */
 const helloSchema = Type.Object({
-  hello: Type.Object({ pod: Type.String({ maxLength: 253 }), protocol: Type.Integer() }),
+  hello: Type.Object({
+    pod: Type.String({ maxLength: 253 }),
+    protocol: Type.Integer(),
+    identity: Type.Optional(identity),
+  }),
 });
 /** A replica's requests from one event loop iteration, as pairs of counter name and count. `asks` is part of the wire format. */
 const requestsSchema = Type.Object({
@@ -30,7 +38,13 @@ const responseSchema = Type.Union([
 const responsesSchema = Type.Object({ id: Type.Integer(), answers: Type.Array(responseSchema) });
 /** Announces that the holder has released the ledger. One peer is invited to acquire it first. */
 const releasedSchema = Type.Object({ released: Type.Boolean(), invited: Type.Boolean() });
+/** The holder's clocks when it sent a heartbeat. The promise repeats them. */
+const instant = Type.Object({ monotonic: Type.Number(), wall: Type.Number() });
+const heartbeatSchema = Type.Object({ sentAt: instant, members: Type.Array(identity), isStuck: Type.Boolean() });
+const promiseSchema = Type.Object({ promised: instant });
 
+export type HeartbeatMessage = Heartbeat & { readonly sentAt: Instant };
+export type PromiseMessage = Type.Static<typeof promiseSchema>;
 export type Hello = Type.Static<typeof helloSchema>;
 export type NumberRequests = Type.Static<typeof requestsSchema>;
 export type NumberResponse = Type.Static<typeof responseSchema>;
@@ -41,6 +55,8 @@ const ajv = new Ajv();
 export const isHello = ajv.compile<Hello>(helloSchema);
 export const isNumberRequests = ajv.compile<NumberRequests>(requestsSchema);
 export const isNumberResponses = ajv.compile<NumberResponses>(responsesSchema);
+export const isHeartbeat = ajv.compile<HeartbeatMessage>(heartbeatSchema);
+export const isPromise = ajv.compile<PromiseMessage>(promiseSchema);
 export const isReleased = ajv.compile<Released>(releasedSchema);
 
 export function encodeGrant(grant: Grant | undefined): NumberResponse {

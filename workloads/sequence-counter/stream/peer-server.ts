@@ -4,12 +4,16 @@ import { createFrameDecoder, encodeFrame, listen, type ProcessKey, pinOfPeer } f
 import type { Clock } from '@sluice/runtime/clock';
 import type { CloseReason } from '@sluice/runtime/serve';
 import type { Logger } from '@sluice/runtime/telemetry';
+import { podOf } from '../core/identity.ts';
+import type { Instant } from '../core/lease-clock.ts';
 import type { Grant } from '../core/value.ts';
 import {
   encodeGrant,
   encodeRejection,
+  type HeartbeatMessage,
   isHello,
   isNumberRequests,
+  isPromise,
   type NumberRequests,
   type NumberResponses,
   PROTOCOL,
@@ -27,6 +31,8 @@ export interface PeerServerOptions {
   readonly expectedPin: (pod: string) => Promise<string | undefined>;
   /** Issues numbers from this process. Resolves to undefined if this process is not the holder. */
   readonly serve: (counter: string, count: number) => Promise<Grant | undefined>;
+  /** Called when a replica answers the heartbeat that was sent at `sentAt`. */
+  readonly onPromise: (identity: string, sentAt: Instant) => void;
 }
 
 export interface PeerServer {
@@ -37,8 +43,9 @@ export interface PeerServer {
    * it.
    */
   announceRelease(): void;
-  /** The number of connected, authenticated replicas. */
-  readonly peers: number;
+  sendHeartbeat(heartbeat: HeartbeatMessage): void;
+  /** The identities of the connected, authenticated replicas, or the pod names of those that have sent none. */
+  readonly peers: readonly string[];
   close(): Promise<void>;
 }
 
@@ -55,8 +62,11 @@ const UNSENT_BYTES = 8 * 1024 * 1024;
  * Serves the other replicas over mutual TLS with self-signed certificates. A peer is authenticated if its key matches
  * the pin in the Lease of the pod that it claims to be. Only this counter's replicas may write those Leases.
  */
-export function createPeerServer({ clock, onRejected, log, key, expectedPin, serve }: PeerServerOptions): PeerServer {
-  const replicas = new Set<TLSSocket>();
+export function createPeerServer(options: PeerServerOptions): PeerServer {
+  const { clock, onRejected, log, key, expectedPin, serve, onPromise } = options;
+  const replicas = new Map<TLSSocket, string>();
+  /** The last accepted pin of each pod, with which a replica can reconnect while the API server is unavailable. */
+  const acceptedPins = new Map<string, string>();
   const open = new Set<Socket>();
   const unauthenticated = new UnauthenticatedConnections(clock, onRejected);
   const server = createServer({
@@ -78,16 +88,19 @@ export function createPeerServer({ clock, onRejected, log, key, expectedPin, ser
     socket.setKeepAlive(true, 30_000);
     socket.on('error', () => socket.destroy());
     const timer = setTimeout(() => socket.destroy(), HELLO_MS);
-    socket.on('close', () => clearTimeout(timer));
+    socket.on('close', () => {
+      clearTimeout(timer);
+      replicas.delete(socket);
+    });
     const handleHello = async (message: unknown): Promise<void> => {
       try {
-        const pod = await authenticate(socket, message, expectedPin);
+        const identity = await authenticate(socket, message, expectedPin, acceptedPins);
         if (socket.destroyed) return;
         clearTimeout(timer);
         unauthenticated.release(socket);
-        keepIn(replicas, socket);
+        replicas.set(socket, identity);
         socket.write(encodeFrame({ welcome: true }));
-        log.debug({ pod }, 'Accepted a connection from another replica.');
+        log.debug({ identity }, 'Accepted a connection from another replica.');
       } catch (error) {
         log.warn(
           { err: error, from: socket.remoteAddress },
@@ -97,9 +110,11 @@ export function createPeerServer({ clock, onRejected, log, key, expectedPin, ser
       }
     };
     onMessages(socket, (message) => {
-      if (!replicas.has(socket)) {
+      const identity = replicas.get(socket);
+      if (identity === undefined) {
         if (unauthenticated.acceptHello(socket)) void handleHello(message);
       } else if (isNumberRequests(message)) void respond(socket, message, serve);
+      else if (isPromise(message)) onPromise(identity, message.promised);
       else socket.destroy();
     });
   });
@@ -112,14 +127,17 @@ export function createPeerServer({ clock, onRejected, log, key, expectedPin, ser
       let invited = true;
       // Invite the peer that connected last. In a rolling upgrade, it has already been replaced and need not hand over
       // again.
-      for (const socket of [...replicas].reverse()) {
+      for (const socket of [...replicas.keys()].reverse()) {
         const message: Released = { released: true, invited };
         socket.write(encodeFrame(message));
         invited = false;
       }
     },
+    sendHeartbeat: (heartbeat) => {
+      for (const socket of replicas.keys()) if (!socket.writableNeedDrain) socket.write(encodeFrame(heartbeat));
+    },
     get peers() {
-      return replicas.size;
+      return [...replicas.values()];
     },
     close: () =>
       new Promise((resolve) => {
@@ -147,23 +165,25 @@ function onMessages(socket: Socket, take: (message: unknown) => void): void {
   });
 }
 
-/** Authenticates a peer by its hello message and certificate, and resolves to its pod name. */
+/** Authenticates a peer by its hello message and certificate, and resolves to its identity or pod name. */
 async function authenticate(
   socket: TLSSocket,
   message: unknown,
   expectedPin: PeerServerOptions['expectedPin'],
+  acceptedPins: Map<string, string>,
 ): Promise<string> {
   if (!isHello(message)) throw new Error('The first message from the peer is not a hello message.');
-  const { pod, protocol: version } = message.hello;
+  const { pod, protocol: version, identity = pod } = message.hello;
+  if (podOf(identity) !== pod) throw new Error(`Pod ${pod} sent the identity of another pod.`);
   if (version !== PROTOCOL)
     throw new Error(`Pod ${pod} uses peer protocol version ${version}, but this replica uses version ${PROTOCOL}.`);
   const pin = pinOfPeer(socket);
   if (pin === undefined) throw new Error(`Pod ${pod} did not present a TLS client certificate.`);
-  const expected = await expectedPin(pod);
-  if (expected === undefined || expected !== pin) {
+  if (acceptedPins.get(pod) !== pin && (await expectedPin(pod)) !== pin) {
     throw new Error(`The TLS key of the client does not match the fingerprint in the Lease of pod ${pod}.`);
   }
-  return pod;
+  acceptedPins.set(pod, pin);
+  return identity;
 }
 
 async function respond(

@@ -9,6 +9,7 @@ import type { CounterConfig, HolderEndpoint } from '../core/record.ts';
 import type { Grant } from '../core/value.ts';
 import type { RemoteSource } from '../gateway/dispenser.ts';
 import type { Driver } from '../ledger/driver.ts';
+import { startHeartbeats } from './heartbeats.ts';
 import { HolderLink } from './holder-link.ts';
 import { createMembers } from './members.ts';
 import { createPeerServer, type PeerServer } from './peer-server.ts';
@@ -84,6 +85,7 @@ export async function startPeers(options: PeersOptions): Promise<Peers> {
     expectedPin: members.pinOf,
     serve: async (counter, count) => joined?.serve(counter, count),
     onRejected: (reason) => joined?.onRejected(reason),
+    onPromise: (member, sentAt) => joined?.allocator.promised(member, sentAt),
   });
   const port = await server.listen(options.port, options.host);
 
@@ -101,22 +103,23 @@ export async function startPeers(options: PeersOptions): Promise<Peers> {
     },
     join(replica) {
       joined = replica;
-      return peerLink({ replica, identity, server, holder: linkToHolder(options, key, replica), publishing });
+      const holder = linkToHolder(options, key, replica);
+      return peerLink({ replica, server, holder, publishing, stopHeartbeats: startHeartbeats(clock, replica, server) });
     },
   };
 }
 
 interface Connections {
   readonly replica: LocalReplica;
-  readonly identity: Identity;
   /** Accepts the connections of the other replicas. */
   readonly server: PeerServer;
   /** This replica's connection to the holder. */
   readonly holder: HolderLink;
   readonly publishing: AbortController;
+  readonly stopHeartbeats: () => void;
 }
 
-function peerLink({ replica, identity, server, holder, publishing }: Connections): PeerLink {
+function peerLink({ replica, server, holder, publishing, stopHeartbeats }: Connections): PeerLink {
   return {
     get connected() {
       return holder.connected;
@@ -125,16 +128,17 @@ function peerLink({ replica, identity, server, holder, publishing }: Connections
       return holder.isConnecting;
     },
     get hasNoPeers() {
-      return !holder.connected && server.peers === 0;
+      return !holder.connected && server.peers.length === 0;
     },
     request: (counter, count) => holder.request(counter, count),
     announceRelease() {
       server.announceRelease();
       readLedgerNow(replica);
     },
-    follow: () => holder.follow(otherHolder(replica, identity)),
+    follow: () => holder.follow(otherHolder(replica)),
     async close() {
       publishing.abort();
+      stopHeartbeats();
       holder.close();
       await server.close();
     },
@@ -142,23 +146,32 @@ function peerLink({ replica, identity, server, holder, publishing }: Connections
 }
 
 function linkToHolder(options: PeersOptions, key: ProcessKey, replica: LocalReplica): HolderLink {
-  const { clock, log, identity, counters, leaseMs } = options;
+  const { clock, log, counters, leaseMs } = options;
+  const { allocator, driver } = replica;
   const steps = new Map(counters.map(({ name, step }) => [name, step]));
   return new HolderLink({
     clock,
     log,
     key,
-    pod: identity.pod,
+    identity: allocator.self,
     stepOf: (counter) => steps.get(counter) ?? 1n,
     silenceMs: leaseMs,
     onChange: replica.changed,
+    onHandshake: () => allocator.succession.reached(allocator.view(driver.now()).record?.holder ?? '', driver.now()),
+    onHeartbeat: (heartbeat) => {
+      const isPromised = allocator.promise(heartbeat, driver.now());
+      // A takeover may be due sooner.
+      if (!isPromised) driver.advance();
+      return isPromised;
+    },
     onLost: () => {
+      allocator.succession.disconnected();
       readLedgerNow(replica);
       replica.changed();
     },
     onReleased: (isInvited) => {
       // A holder that stops invites one replica to succeed it, so that the others do not compete for the ledger.
-      if (isInvited) replica.allocator.invite();
+      if (isInvited) allocator.invite();
       readLedgerNow(replica);
     },
   });
@@ -171,7 +184,7 @@ function readLedgerNow({ allocator, driver }: LocalReplica): void {
 }
 
 /** Returns the endpoint of the holder that the ledger names, unless that is this replica. */
-function otherHolder({ allocator, driver }: LocalReplica, identity: Identity): HolderEndpoint | undefined {
+function otherHolder({ allocator, driver }: LocalReplica): HolderEndpoint | undefined {
   const { record } = allocator.view(driver.now());
-  return record === undefined || record.holder === identityText(identity) ? undefined : record.endpoint;
+  return record === undefined || record.holder === allocator.self ? undefined : record.endpoint;
 }

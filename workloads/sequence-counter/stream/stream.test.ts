@@ -54,7 +54,7 @@ describe('a replica and the holder', () => {
   const requestedCounts: number[] = [];
   const published = async (pod: string, pin: string) => (pod === 'counter-1' && pin !== '' ? pin : undefined);
   let expectedPin: (pod: string, pin: string) => Promise<string | undefined> = published;
-  const events = { changed: vi.fn(), lost: vi.fn(), released: vi.fn() };
+  const events = { changed: vi.fn(), lost: vi.fn(), released: vi.fn(), promised: vi.fn() };
 
   let port = 0;
 
@@ -84,17 +84,20 @@ describe('a replica and the holder', () => {
       key: holderKey,
       expectedPin: (pod) => expectedPin(pod, published),
       serve: (counter, count) => serve(counter, count),
+      onPromise: events.promised,
     });
     port = await server.listen(0, '127.0.0.1');
     link = new HolderLink({
       clock,
       log,
       key: peerKey,
-      pod: 'counter-1',
+      identity: 'counter-1/uid/1',
       stepOf: () => STEP,
       silenceMs,
       onChange: events.changed,
       onLost: events.lost,
+      onHandshake: () => undefined,
+      onHeartbeat: ({ isStuck }) => !isStuck,
       onReleased: events.released,
     });
     link.follow({ address: `127.0.0.1:${port}`, pin: pinned });
@@ -135,7 +138,7 @@ describe('a replica and the holder', () => {
     };
     const replica = await start();
     replica.close();
-    await vi.waitFor(() => expect(server?.peers).toBe(0), soon);
+    await vi.waitFor(() => expect(server?.peers).toEqual([]), soon);
     reads = 0;
     const hello = encodeFrame({ hello: { pod: 'counter-1', protocol: 1 } });
     const { key, certificate: cert } = peerKey;
@@ -219,6 +222,22 @@ describe('a replica and the holder', () => {
     };
     expect(await holder.request('default', 1)).toEqual({ ranges: [{ first: 0n, count: 1 }], epoch: 3n });
     expect(events.lost).not.toHaveBeenCalled();
+  });
+
+  it('answer a heartbeat only with a promise that the replica gives', async () => {
+    await connected();
+    server?.sendHeartbeat({ members: [], isStuck: true, sentAt: { monotonic: 1, wall: 1 } });
+    server?.sendHeartbeat({ members: [], isStuck: false, sentAt: { monotonic: 2, wall: 3 } });
+    await vi.waitFor(() => expect(events.promised).toHaveBeenCalled(), soon);
+    expect(events.promised.mock.calls).toEqual([['counter-1/uid/1', { monotonic: 2, wall: 3 }]]);
+  });
+
+  it('reconnect while the API server is unavailable', async () => {
+    const replica = await connected();
+    expectedPin = () => Promise.reject(new Error('connect ECONNREFUSED'));
+    replica.close();
+    replica.follow({ address: `127.0.0.1:${port}`, pin: holderKey.pin });
+    await vi.waitFor(() => expect(replica.connected).toBe(true), soon);
   });
 
   it('announce a release and invite one replica as the successor', async () => {

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import type { CounterConfig } from '../core/record.ts';
-import type { Fault } from './simulation.ts';
+import type { Fault, SimulationOptions } from './simulation.ts';
 
 const kinds: readonly Fault['kind'][] = [
   'crash',
@@ -55,4 +55,62 @@ export const counterSettings: fc.Arbitrary<Partial<CounterConfig>> = fc.oneof(
   { weight: 3, arbitrary: fc.record({ start: fc.bigInt(0n, 9n), step: fc.bigInt(1n, 3n) }) },
   { weight: 1, arbitrary: fc.record({ max: fc.bigInt(1n, 1_500n) }) },
   { weight: 1, arbitrary: fc.record({ cycle: fc.record({ min: fc.bigInt(0n, 5n), max: fc.bigInt(6n, 200n) }) }) },
+);
+
+const ample = { horizonSeconds: 1, smallestBlock: 3_000, largestBlock: 3_000 };
+const duringOutage: readonly Fault['kind'][] = [
+  'crash',
+  'stop',
+  'replace',
+  'join',
+  'pause',
+  'suspend',
+  'isolation',
+  'nodePartition',
+  'reset',
+  'partition',
+  'deafness',
+  'apiOutage',
+];
+
+/**
+ * Generates an outage of the store and the API server, and faults around and during it. A fault that ends a process's
+ * own outage early leaves it with a store that the others cannot reach.
+ */
+const outagePlans: fc.Arbitrary<Fault[]> = fc
+  .tuple(
+    fc.noBias(fc.record({ at: fc.integer({ min: 500, max: 5_000 }), ms: fc.integer({ min: 10, max: 10_000 }) })),
+    fc.array(
+      fc.noBias(
+        fc.record({
+          at: fc.integer({ min: 100, max: 12_000 }),
+          kind: fc.constantFrom(...duringOutage),
+          process: fc.integer({ min: 0, max: 3 }),
+          ms: fc.integer({ min: 10, max: 8_000 }),
+        }),
+      ),
+      { maxLength: 10, size: 'max' },
+    ),
+  )
+  .map(([outage, faults]) => [{ ...outage, kind: 'outage', process: 0 }, ...faults]);
+
+/** Generates the replicas and the faults of a counter with the default outage budget. */
+export const rosterSchedules: fc.Arbitrary<
+  Pick<SimulationOptions, 'pods' | 'previousRelease' | 'outageMs' | 'pool' | 'faults'>
+> = fc.oneof(
+  {
+    weight: 4,
+    arbitrary: fc.record({
+      pods: fc.constantFrom(...['0', '01', '012', '012', '001'].map((all) => [...all].map((one) => `counter-${one}`))),
+      previousRelease: fc.constantFrom(0, 0, 0, 1),
+      outageMs: fc.constant(600_000),
+      // A pool that lasts keeps the holder serving, and a small one makes it depend on the store.
+      pool: fc.constantFrom(ample, ample, ample, { horizonSeconds: 4, smallestBlock: 20, largestBlock: 200 }),
+      faults: outagePlans,
+    }),
+  },
+  {
+    weight: 1,
+    arbitrary: fc.record({ outageMs: fc.constant(600_000), faults: fc.oneof(faultPlans, lostTakeoverPlans) }),
+  },
 );

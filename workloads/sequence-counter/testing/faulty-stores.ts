@@ -11,6 +11,7 @@ export class FaultyStore {
   private readonly lags: boolean;
   private readonly store = new SimulatedStore();
   private history: LedgerSnapshot[] = [];
+  private readonly staleReads = new WeakSet<LedgerSnapshot>();
   private restoredAt = Number.NEGATIVE_INFINITY;
 
   /** If `lags` is true, the store occasionally violates its contract and returns a stale version. */
@@ -28,7 +29,13 @@ export class FaultyStore {
   read(): LedgerSnapshot | undefined {
     const previous = this.history.at(-1);
     const isStale = this.lags && previous !== undefined && this.timeline.random() < 0.02;
+    if (isStale) this.staleReads.add(previous);
     return isStale ? previous : this.store.read();
+  }
+
+  /** Whether `read` has returned this snapshot in place of a newer one. */
+  isStale(snapshot: LedgerSnapshot | undefined): boolean {
+    return snapshot !== undefined && this.staleReads.has(snapshot);
   }
 
   write(record: LedgerRecord, over: LedgerSnapshot): string | undefined {

@@ -9,8 +9,10 @@ export function findViolation(answers: readonly SimulatedResponse[], ordering: O
   if (new Set(pairs).size < pairs.length) return 'a number was issued twice in one cycle';
   if (ordering === 'Unique') return undefined;
   // Skip responses that follow a lease renewal lost in a rollback. `Strict` cannot guarantee their order, because to
-  // the other replicas a lost renewal looks like a dead holder.
-  const ordered = ordering === 'Strict' ? answers.filter((answer) => answer.afterLostRenewal !== true) : answers;
+  // the other replicas a lost renewal looks like a dead holder. Nor can a holder without the store see that a new pod
+  // has replaced one that still runs.
+  const isCovered = (answer: SimulatedResponse): boolean => !answer.afterLostRenewal && !answer.isBesideDeletedPod;
+  const ordered = ordering === 'Strict' ? answers.filter(isCovered) : answers;
   const [inversion] = findInversions(ordered);
   if (inversion !== undefined) {
     return `${inversion.after.value} was issued after ${inversion.before.value} had been returned`;

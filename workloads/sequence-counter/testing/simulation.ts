@@ -1,11 +1,15 @@
 import type { Allocator, Ordering } from '../core/allocator.ts';
 import type { Claim } from '../core/claim.ts';
 import { type CycledNumber, inCycle } from '../core/cycle.ts';
+import { identityText } from '../core/identity.ts';
 import type { Instant } from '../core/lease-clock.ts';
 import type { PoolLimits } from '../core/pool.ts';
 import { type CounterConfig, emptyRecord } from '../core/record.ts';
+import type { LedgerSnapshot } from '../core/regression-check.ts';
+import { HEARTBEAT_MS } from '../core/roster.ts';
 import { highestMarks, valuesOf } from '../core/value.ts';
 import { FaultyStore, ReplicaLeases } from './faulty-stores.ts';
+import { type Peer, SimulatedPeers } from './simulated-peers.ts';
 import { createTimeline, type Timeline } from './timeline.ts';
 
 /** The code under test. The mutation test passes a modified copy. */
@@ -34,6 +38,18 @@ export interface Fault {
     | 'wallClock'
     /** The API server does not respond to the process. */
     | 'apiOutage'
+    /** The store and the API server respond to no process. */
+    | 'outage'
+    /** The process cannot reach the other replicas. */
+    | 'isolation'
+    /** It can reach neither the other replicas, nor the store, nor the API server. */
+    | 'nodePartition'
+    /** Its connections to other replicas are reset. */
+    | 'reset'
+    /** The process is killed, and a new pod with the same name starts. */
+    | 'replace'
+    /** The counter is scaled out by one replica. */
+    | 'join'
     /** The store fails over to a standby that lacks the last few writes. */
     | 'failover'
     /** The ledger is restored from a backup (`rollback`), or deleted and recreated empty (`recreate`). */
@@ -50,6 +66,16 @@ export interface SimulationOptions {
   readonly faults: readonly Fault[];
   /** The settings of the counter, which by default counts from 1 without a limit. */
   readonly counter?: Partial<CounterConfig>;
+  /** The names of the pods. Two with the same name mean that one was force-deleted and still runs. */
+  readonly pods?: readonly string[];
+  /** How many of the last pods run release 1.0.0. */
+  readonly previousRelease?: number;
+  /** The outage budget in ms. Without one, the holder keeps no roster. */
+  readonly outageMs?: number;
+  readonly pool?: PoolLimits;
+  readonly durationMs?: number;
+  /** Called for each write that the store applies. */
+  readonly onWrite?: (atMs: number) => void;
   /** Disables random message loss and delay. Injected faults still apply. */
   readonly flawless?: boolean;
   /** Gives each process its own clock rate, up to three times faster or slower than virtual time. */
@@ -65,8 +91,10 @@ export interface SimulatedResponse {
   readonly end: number;
   /** The process and incarnation that responded. */
   readonly by: string;
-  /** Whether the store lost writes within the last lease duration. A holder may still rely on a lost renewal. */
+  /** Whether the store has lost writes that the process may still rely on. */
   readonly afterLostRenewal?: boolean;
+  /** Whether the process cannot reach the store while a force-deleted pod still runs. */
+  readonly isBesideDeletedPod?: boolean;
 }
 
 const LEASE_MS = 2_000;
@@ -75,10 +103,10 @@ const DURATION_MS = 16_000;
 /** Small blocks cause many reservations, and large blocks leave many unused numbers. Each exposes different bugs. */
 const smallBlocks: PoolLimits = { horizonSeconds: 0.5, smallestBlock: 5, largestBlock: 40 };
 const largeBlocks: PoolLimits = { horizonSeconds: 20, smallestBlock: 100, largestBlock: 1_000 };
-const podNames = ['counter-0', 'counter-0', 'counter-1'] as const;
+const defaultPods = ['counter-0', 'counter-0', 'counter-1'] as const;
 
 /**
- * Simulates one schedule with three processes, one store and many clients in virtual time. The result depends only on
+ * Simulates one schedule with several processes, one store and many clients in virtual time. The result depends only on
  * `options`.
  */
 export function simulate(options: SimulationOptions): SimulatedResponse[] {
@@ -87,17 +115,28 @@ export function simulate(options: SimulationOptions): SimulatedResponse[] {
   const store = new FaultyStore(emptyRecord([counter], LEASE_MS), timeline, options.ordering !== 'Confirmed');
   const leases = new ReplicaLeases();
   const answers: SimulatedResponse[] = [];
-  const processes = podNames.map((pod, index) => new Process(index, pod, counter, options, timeline, store, leases));
-  for (const process of processes) {
+  const world = { options, timeline, store, leases, peers: new SimulatedPeers(timeline) };
+  const { pods = defaultPods } = options;
+  const processes = pods.map((pod, index) => new Process(index, pod, counter, world));
+  const start = (process: Process): void => {
     process.onReleased = () => {
       const successor = processes[Math.floor(timeline.random() * processes.length)];
       if (successor !== undefined && successor !== process) successor.invited();
     };
     process.start();
-  }
-  for (const fault of options.faults.filter(isCoveredByGuarantee)) {
-    const process = processes[fault.process % processes.length];
-    if (process !== undefined) timeline.at(fault.at, () => injectFault(fault, process, store, counter));
+  };
+  processes.forEach(start);
+  for (const fault of options.faults.filter((one) => isCoveredByGuarantee(one, options.faults))) {
+    timeline.at(fault.at, () => {
+      const process = processes[fault.process % processes.length] as Process;
+      if (fault.kind === 'outage') for (const one of processes) one.cutOffControlPlane(fault.ms);
+      else if (fault.kind !== 'join') injectFault(fault, process, store, counter);
+      else {
+        const joining = new Process(processes.length, `counter-${processes.length}`, counter, world);
+        processes.push(joining);
+        start(joining);
+      }
+    });
   }
   const sendRequest = (): void => {
     const process = processes[Math.floor(timeline.random() * processes.length)];
@@ -106,7 +145,7 @@ export function simulate(options: SimulationOptions): SimulatedResponse[] {
     timeline.after(4 + timeline.random() * 20, sendRequest);
   };
   sendRequest();
-  timeline.run(DURATION_MS);
+  timeline.run(options.durationMs ?? DURATION_MS);
   return answers;
 }
 
@@ -114,7 +153,7 @@ export function simulate(options: SimulationOptions): SimulatedResponse[] {
  * Filters out wall clock faults for a process that is also suspended. If the wall clock is set back by the length of a
  * suspension, neither clock reveals it, and ordering is not guaranteed.
  */
-function isCoveredByGuarantee({ kind, process }: Fault, _index: number, faults: readonly Fault[]): boolean {
+function isCoveredByGuarantee({ kind, process }: Fault, faults: readonly Fault[]): boolean {
   return kind !== 'wallClock' || !faults.some((other) => other.kind === 'suspend' && other.process === process);
 }
 
@@ -129,9 +168,20 @@ function injectFault(fault: Fault, process: Process, store: FaultyStore, counter
   else if (kind === 'deafness') process.cutOff('reply', ms);
   else if (kind === 'wallClock') process.setWallClock(ms - 3_000);
   else if (kind === 'apiOutage') process.cutOffApi(ms);
+  else if (kind === 'isolation') process.isolate(ms);
+  else if (kind === 'nodePartition') process.isolate(ms).cutOffControlPlane(ms);
+  else if (kind === 'reset') process.resetConnections();
+  else if (kind === 'replace') process.replace(ms % 1_000);
   else if (kind === 'failover') store.failOver(1 + (ms % 3));
   else if (kind === 'rollback') store.restoreDump();
   else store.recreate(emptyRecord([counter], LEASE_MS));
+}
+
+/** Returns the ledger as release 1.0.0 reads it. */
+function withoutRoster(snapshot: LedgerSnapshot | undefined): LedgerSnapshot | undefined {
+  if (snapshot === undefined) return undefined;
+  const { roster: _unknown, ...record } = snapshot.record;
+  return { ...snapshot, record };
 }
 
 /** A request that has its numbers and waits for confirmation. */
@@ -140,8 +190,22 @@ interface Pending {
   readonly answer: () => void;
 }
 
+/** What the processes of a schedule share. */
+interface World {
+  readonly options: SimulationOptions;
+  readonly timeline: Timeline;
+  readonly store: FaultyStore;
+  readonly leases: ReplicaLeases;
+  readonly peers: SimulatedPeers;
+}
+
 /** A simulated replica, with an allocator, its own two clocks, and an event loop that can be paused. */
-class Process {
+class Process implements Peer {
+  readonly isPreviousRelease: boolean;
+  allocator: Allocator | undefined;
+  identity = '';
+  isolatedUntil = 0;
+  private readonly peers: SimulatedPeers;
   private readonly index: number;
   private readonly pod: string;
   private counter: CounterConfig;
@@ -153,7 +217,10 @@ class Process {
   private readonly leases: ReplicaLeases;
   private readonly rate: number;
   private readonly pool: PoolLimits;
-  private allocator: Allocator | undefined;
+  private podGeneration = 0;
+  /** When the last store call that got a current result was sent. */
+  private contactAt = 0;
+  private failedAt = 0;
   private incarnation = 0;
   /** Socket callbacks that were queued during a pause. Undefined while the process is running. */
   private inbox: (() => void)[] | undefined;
@@ -168,15 +235,11 @@ class Process {
   private apiCutUntil = 0;
   onReleased: () => void = () => undefined;
 
-  constructor(
-    index: number,
-    pod: string,
-    counter: CounterConfig,
-    options: SimulationOptions,
-    timeline: Timeline,
-    store: FaultyStore,
-    leases: ReplicaLeases,
-  ) {
+  constructor(index: number, pod: string, counter: CounterConfig, { options, timeline, store, leases, peers }: World) {
+    const { pods = defaultPods, previousRelease = 0 } = options;
+    this.isPreviousRelease = previousRelease > 0 && index >= pods.length - previousRelease;
+    this.peers = peers;
+    peers.processes.push(this);
     this.index = index;
     this.pod = pod;
     this.counter = counter;
@@ -186,7 +249,12 @@ class Process {
     this.store = store;
     this.leases = leases;
     this.rate = options.wildClocks === true ? 3 ** (2 * timeline.random() - 1) : 0.98 + timeline.random() * 0.04;
-    this.pool = timeline.random() < 0.5 ? smallBlocks : largeBlocks;
+    this.pool = options.pool ?? (timeline.random() < 0.5 ? smallBlocks : largeBlocks);
+    if (options.outageMs !== undefined) this.tick();
+  }
+
+  get reachesApi(): boolean {
+    return this.timeline.now() >= this.apiCutUntil;
   }
 
   start(): void {
@@ -195,9 +263,13 @@ class Process {
     this.incarnation += 1;
     const incarnation = this.incarnation;
     let writes = 0;
+    const podUid = `uid-${this.index}.${this.podGeneration}`;
+    const identity = { pod: this.pod, podUid, processNonce: `${this.index}.${incarnation}` };
+    this.identity = identityText(identity);
     this.allocator = new this.options.core.Allocator({
       ordering: this.options.ordering,
-      identity: { pod: this.pod, podUid: `uid-${this.index}`, processNonce: `${this.index}.${incarnation}` },
+      identity,
+      outageMs: this.isPreviousRelease ? 0 : (this.options.outageMs ?? 0),
       counters: [this.counter],
       leaseMs: LEASE_MS,
       pool: this.pool,
@@ -211,6 +283,7 @@ class Process {
 
   crash(downMs: number): void {
     this.allocator = undefined;
+    this.resetConnections();
     this.inbox = undefined;
     this.stoppedAt = undefined;
     this.call += 1;
@@ -218,6 +291,25 @@ class Process {
     this.timeline.after(downMs + 1, () => {
       if (this.allocator === undefined) this.start();
     });
+  }
+
+  replace(downMs: number): void {
+    this.podGeneration += 1;
+    this.crash(downMs);
+  }
+
+  resetConnections(): void {
+    this.peers.reset(this);
+  }
+
+  isolate(ms: number): this {
+    this.isolatedUntil = Math.max(this.isolatedUntil, this.timeline.now() + ms);
+    return this;
+  }
+
+  cutOffControlPlane(ms: number): void {
+    this.cutOff('request', ms);
+    this.cutOffApi(ms);
   }
 
   /** Simulates a graceful shutdown, which times out as the real one does, followed by a restart. */
@@ -289,14 +381,18 @@ class Process {
     allocator.want(this.counter.name, taken.kind === 'refill' ? count : 0);
     if (taken.kind === 'taken') {
       const by = `${this.index}.${this.incarnation}`;
-      const afterLostRenewal = this.store.sinceLossMs < LEASE_MS;
+      const isCutOff = this.failedAt > this.contactAt && this.timeline.now() - this.contactAt > LEASE_MS * 0.9;
+      const isBlind = this.options.outageMs !== undefined && isCutOff;
+      const afterLostRenewal = this.store.sinceLossMs < (isBlind ? this.timeline.now() - this.contactAt : 0) + LEASE_MS;
+      const { pods = defaultPods } = this.options;
+      const isBesideDeletedPod = isBlind && new Set(pods).size < pods.length;
       const { counter } = this;
       const { step } = counter;
       const answer = (): void => {
         const end = this.timeline.now() + this.latency();
         for (const value of valuesOf(taken.ranges, step)) {
           const received = inCycle(value, counter);
-          answers.push({ value, received, epoch: taken.epoch, start, end, by, afterLostRenewal });
+          answers.push({ value, received, epoch: taken.epoch, start, end, by, afterLostRenewal, isBesideDeletedPod });
         }
       };
       if (taken.batch === undefined) answer();
@@ -314,7 +410,14 @@ class Process {
     for (const { batch, answer } of all) if (allocator.stateOf(batch) === 'confirmed') answer();
   }
 
-  private now(): Instant {
+  private tick(): void {
+    this.timeline.after(HEARTBEAT_MS / this.rate, () => this.tick());
+    if (this.allocator === undefined || this.inbox !== undefined) return;
+    this.peers.tick(this);
+    this.drive();
+  }
+
+  now(): Instant {
     const { now } = this.timeline;
     return {
       monotonic: (now() - this.suspended) * this.rate + this.index * 1_000,
@@ -326,13 +429,13 @@ class Process {
     return 0.2 + this.timeline.random() * 3;
   }
 
-  private deliver(callback: () => void): void {
+  deliver(callback: () => void): void {
     if (this.allocator === undefined) return;
     if (this.inbox === undefined) callback();
     else this.inbox.push(callback);
   }
 
-  private drive(): void {
+  drive(): void {
     const allocator = this.allocator;
     if (allocator === undefined || this.inbox !== undefined) return;
     const now = this.now();
@@ -352,14 +455,20 @@ class Process {
       this.drive();
       return;
     }
+    const sentAt = this.timeline.now();
     if (action.kind === 'read') {
       // The floor is read before the ledger, so it is outdated if the request for the ledger is delayed.
       const floor = action.withFloor ? this.leases.floor : undefined;
       const isFloorUnavailable = action.withFloor && this.timeline.now() < this.apiCutUntil;
       const read = () => this.store.read();
       this.callStore(allocator, read, (snapshot) => {
-        if (isFloorUnavailable) allocator.readFailed(this.now());
-        else allocator.readDone(snapshot, floor, this.now());
+        if (isFloorUnavailable) {
+          this.failedAt = this.timeline.now();
+          allocator.readFailed(this.now());
+        } else {
+          if (!this.store.isStale(snapshot)) this.contactAt = sentAt;
+          allocator.readDone(this.isPreviousRelease ? withoutRoster(snapshot) : snapshot, floor, this.now());
+        }
       });
       return;
     }
@@ -368,7 +477,11 @@ class Process {
       () => this.store.write(action.record, action.over),
       (version) => {
         if (version === undefined) allocator.writeConflict();
-        else allocator.writeDone(version, this.now());
+        else {
+          this.contactAt = sentAt;
+          this.options.onWrite?.(sentAt);
+          allocator.writeDone(version, this.now());
+        }
         if (allocator.released) this.onReleased();
       },
       true,
@@ -415,6 +528,7 @@ class Process {
     };
     after(TIMEOUT_MS, () => {
       finish(() => {
+        this.failedAt = now();
         if (isWrite) allocator.writeUnknown(this.now());
         else allocator.readFailed(this.now());
       });

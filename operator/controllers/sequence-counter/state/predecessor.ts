@@ -32,7 +32,7 @@ function finalFacts(observed: Observed): Record<string, string> {
     fixedSettings: fixedSettingsAnnotation(counter, ledger),
     marks: knownMarks(observed),
   }).metadata;
-  const holderKeys: string[] = [ledgerKeys.holderAddress, ledgerKeys.holderPin];
+  const holderKeys: string[] = [ledgerKeys.holderAddress, ledgerKeys.holderPin, ledgerKeys.roster];
   const kept = Object.entries(annotations).filter(([key]) => key.includes('sluice.dev/') && !holderKeys.includes(key));
   return Object.fromEntries(kept);
 }

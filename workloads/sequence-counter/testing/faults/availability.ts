@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { gap, quantiles } from '../../../../test-harness/statistics/statistics.ts';
 import { checkHistory, saveHistory } from '../histories/history.ts';
-import { ReplicaEnvironment } from './replica-environment.ts';
+import { ReplicaEnvironment, type ReplicaEnvironmentOptions } from './replica-environment.ts';
 import type { ClientObservation } from './steady-load.ts';
 
 /** The defaults of a SequenceCounter. */
@@ -60,35 +60,38 @@ export function runUpgrades(times: number, report: (progress: string) => void) {
   });
 }
 
-/**
- * Runs a `Unique` counter for a tenth of `seconds` so that it learns its request rate, then disconnects all replicas
- * from the API server for `seconds`.
- */
-export function runApiOutage(seconds: number, report: (progress: string) => void) {
-  return ReplicaEnvironment.with({ ordering: 'Unique', ...settings }, async (environment) => {
+interface ApiOutage extends Pick<ReplicaEnvironmentOptions, 'ordering' | 'replicas'> {
+  readonly seconds: number;
+}
+
+/** Serves requests for ten seconds, and then pauses the API server for `seconds`. */
+export function runApiOutage({ seconds, ...counter }: ApiOutage, report: (progress: string) => void) {
+  return ReplicaEnvironment.with({ ...counter, ...settings }, async (environment) => {
     const load = await environment.start({ count: 30 });
     const progress = setInterval(
       () => report(`${load.numbers} numbers received, ${load.retried} requests retried`),
       1_000,
     );
     progress.unref();
-    await pause(seconds * 100);
+    await pause(10_000);
     const {
       latenciesMs,
       retried: failed,
       silenceMs,
-    } = await load.watch(() => environment.cutOff(environment.proxies, seconds * 1_000));
+    } = await load.watch(() => environment.controlPlane.whileApiServerPaused(() => pause(seconds * 1_000)));
     clearInterval(progress);
     await load.end();
     await saveHistory('api-outage', load.history);
-    const { duplicates, unique } = checkHistory(load.history);
+    const { duplicates, inversions, unique, strict } = checkHistory(load.history);
     return {
+      ...counter,
       seconds,
       answers: latenciesMs.length,
       failed,
       gapMs: silenceMs,
       duplicates,
-      holds: unique && failed === 0,
+      inversions,
+      holds: (counter.ordering === 'Unique' ? unique : strict) && failed === 0,
     };
   });
 }

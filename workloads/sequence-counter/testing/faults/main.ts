@@ -24,7 +24,8 @@ const { values } = parseArgs({
     failovers: { type: 'string' },
     seed: { type: 'string', default: '1' },
     times: { type: 'string', default: '10' },
-    minutes: { type: 'string', default: '10' },
+    minutes: { type: 'string', default: '5' },
+    replicas: { type: 'string', default: '3' },
   },
 });
 
@@ -59,7 +60,15 @@ const campaigns: Record<typeof name, (report: (progress: string) => void) => Pro
   failovers: (report) => runFailovers(failoverCampaign(), report),
   moves: (report) => runMoves(externalStores, report),
   upgrades: (report) => runUpgrades(countOf('times', values.times, 500), report),
-  'no-api': (report) => runApiOutage(60 * countOf('minutes', values.minutes, 60), report),
+  'no-api': (report) =>
+    runApiOutage(
+      {
+        ordering,
+        seconds: 60 * countOf('minutes', values.minutes, 60),
+        replicas: countOf('replicas', values.replicas, 3),
+      },
+      report,
+    ),
 };
 const figures = await during(createScreen(systemClock, process.stderr), name, ({ update }) => campaigns[name](update));
 console.log(JSON.stringify(figures));

@@ -1,3 +1,4 @@
+import { startHeartbeats } from '../../../../../workloads/sequence-counter/stream/heartbeats.ts';
 import { DRAIN_MS } from '../../../../../workloads/sequence-counter/stream/holder-link.ts';
 import type { PeerLink, Peers } from '../../../../../workloads/sequence-counter/stream/peers.ts';
 import type { Process } from './process.ts';
@@ -31,7 +32,10 @@ export class PeerNetwork {
     if (!this.peers.delete(address)) return;
     for (const follower of this.followersOf(address)) {
       void follower.process.travel().then(() => {
-        if (follower.target === address) dropRequests(follower);
+        if (follower.target === address) {
+          dropRequests(follower);
+          follower.parts.allocator.succession.disconnected();
+        }
         readLedgerNow(follower);
         follower.parts.changed();
       });
@@ -47,6 +51,23 @@ export class PeerNetwork {
     this.peers.set(address, peer);
     const holder = (): Peer | undefined => this.peers.get(peer.target ?? '');
     const followers = (): Peer[] => this.followersOf(address);
+    startHeartbeats(peer.process, parts, {
+      get peers() {
+        return followers().map((follower) => follower.parts.allocator.self);
+      },
+      sendHeartbeat: (heartbeat) => {
+        for (const {
+          process,
+          parts: { allocator, driver },
+        } of followers()) {
+          void process.travel().then(async () => {
+            if (!allocator.promise(heartbeat, driver.now())) return driver.advance();
+            await peer.process.travel();
+            parts.allocator.promised(allocator.self, heartbeat.sentAt);
+          });
+        }
+      },
+    });
     return {
       get connected() {
         return holder() !== undefined;
