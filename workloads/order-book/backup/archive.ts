@@ -15,7 +15,7 @@ import {
   snapshotName,
   watermarkName,
 } from './contents.ts';
-import { Fence } from './fencing/fence.ts';
+import { Fence, type RecordedState } from './fencing/fence.ts';
 import { RecordStore } from './ownership/record-store.ts';
 import { rangeOf } from './range.ts';
 import { damaged, type EncryptionKey, type Keyring, keyIdIn, seal, unseal } from './seal.ts';
@@ -58,6 +58,8 @@ export interface Watermark extends Point {
   readonly encryptedSince?: Point | undefined;
 }
 
+export type FenceState = RecordedState<Archive>;
+
 export interface ReadOptions {
   /** If true, the read accepts an unencrypted backup object even though encryption is enabled. */
   readonly allowUnencrypted?: boolean;
@@ -88,7 +90,7 @@ export class Archive {
   /** The location of the history, for use in messages. */
   readonly description: string;
   readonly keys: () => Promise<Keyring>;
-  readonly fence: Fence;
+  readonly fence: Fence<Archive>;
   /** Whether another cluster can write to the target. */
   readonly isShared: boolean;
   /** The record that all histories of this namespace and name share. */
@@ -104,7 +106,7 @@ export class Archive {
     const directory = `${posix.dirname(folder)}/`;
     this.ownership = records.get(directory) ?? new RecordStore(target, directory);
     this.records = records.set(directory, this.ownership);
-    this.fence = new Fence(this, target);
+    this.fence = new Fence<Archive>(this, target);
     this.isShared = target.create !== undefined;
     this.history = posix.basename(folder);
     this.path = folder.slice(0, -1);

@@ -4,7 +4,6 @@ import { CodedError } from '@sluice/kit';
 import type { Clock } from '@sluice/runtime/clock';
 import type { Logger } from '@sluice/runtime/telemetry';
 import { errors } from '../errors.ts';
-import type { Exchange } from '../exchange/exchange.ts';
 import { BOOTSTRAP_MARKER } from '../log/bootstrap-marker.ts';
 import { Clearance, type ClearanceView } from './clearance.ts';
 import { FenceLatch } from './fence-latch.ts';
@@ -58,7 +57,10 @@ export interface CommandGateOptions {
   readonly newId?: () => string;
 }
 
-type Position = Pick<Exchange, 'sequence'> & Partial<Pick<Exchange, 'lastRestore'>>;
+interface Position {
+  readonly sequence: number;
+  readonly lastRestore?: { readonly sequence: number; readonly toSequence: number } | undefined;
+}
 
 /** The request of a member that is not ready for a check yet. It is not a valid ID, so the backup pod ignores it. */
 const NOT_STARTED = 'not started';

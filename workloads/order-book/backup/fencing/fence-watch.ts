@@ -8,12 +8,11 @@ import {
   type ValuesOf,
 } from '@sluice/contract';
 import type { Clock } from '@sluice/runtime/clock';
-import type { Archive } from '../archive.ts';
+import type { Archive, FenceState } from '../archive.ts';
 import { admitData, admitFirstStart, conflictError, type FirstStart, requireEnd } from '../ownership/first-start.ts';
 import { LeaseWatch } from '../ownership/lease.ts';
 import { isClaimed, LATER_TIMELINE } from '../ownership/record.ts';
 import { RecordWriter } from '../ownership/writer.ts';
-import type { FenceState } from './fence.ts';
 import { closeLineage, inspectLineage, type Lineage } from './inspect-lineage.ts';
 
 /** What the members and the operator need from a check. */

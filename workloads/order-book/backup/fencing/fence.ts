@@ -3,15 +3,17 @@ import { posix } from 'node:path';
 import type { Successor } from '@sluice/contract';
 import { CodedError } from '@sluice/kit';
 import { errors } from '../../errors.ts';
-import type { Archive } from '../archive.ts';
 import { readLegacyObjects } from '../ownership/legacy-objects.ts';
 import { change, entryOf, type HistoryEntry, isClaimed, isConfirmed, LATER_TIMELINE } from '../ownership/record.ts';
+import type { RecordStore } from '../ownership/record-store.ts';
 import type { Target } from '../target.ts';
 
 const MAX_STANDBYS = 16;
 
+type RecordedHistory = Readonly<{ path: string; description: string; ownership: RecordStore }>;
+
 /** What the ownership record says about one history. */
-export interface FenceState {
+export interface RecordedState<Archive> {
   readonly archive: Archive;
   readonly entry: HistoryEntry;
   /** The recovery ID of a promoted standby, or `LATER_TIMELINE`. Undefined while the history is open. */
@@ -33,7 +35,7 @@ export interface FenceState {
  * Reads and closes one history in the ownership record. A history has one fence, and so one successor: a promoted
  * standby, or a later timeline of the same order book. It takes effect whatever encryption keys the reader has.
  */
-export class Fence {
+export class Fence<Archive extends RecordedHistory> {
   /** Whether the last successful read found the fence of a standby. Undefined before the first. */
   isPresent: boolean | undefined;
   private readonly archive: Archive;
@@ -45,7 +47,7 @@ export class Fence {
   }
 
   /** First removes the fence that the user has named. Its successor stays recorded until the promotion is undone. */
-  async inspect(removedFence?: string): Promise<FenceState> {
+  async inspect(removedFence?: string): Promise<RecordedState<Archive>> {
     const { entry, legacy } = await this.read();
     const { fence: holder, successor, standbys, stop, lease } = entry;
     const id = hash('sha256', `${entry.folder} ${holder}`).slice(0, 8);

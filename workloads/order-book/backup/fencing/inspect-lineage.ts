@@ -1,8 +1,7 @@
-import type { Archive } from '../archive.ts';
+import type { Archive, FenceState } from '../archive.ts';
 import { laterTimeline, previousTimeline } from '../histories.ts';
 import type { LeaseWatch } from '../ownership/lease.ts';
 import { isClosed, LATER_TIMELINE } from '../ownership/record.ts';
-import type { FenceState } from './fence.ts';
 import { undoPromotions } from './take-over.ts';
 
 /** The histories that the data of an order book belongs to. */

@@ -1,12 +1,11 @@
 import { isDeepStrictEqual } from 'node:util';
 import { CodedError } from '@sluice/kit';
 import { errors } from '../../errors.ts';
-import type { Archive } from '../archive.ts';
+import type { Archive, FenceState } from '../archive.ts';
 import { skippedSequence } from '../continue-history.ts';
 import type { LeaseWatch } from '../ownership/lease.ts';
 import { type Follower, successionOf } from '../ownership/succession.ts';
 import type { Primary } from '../standby/primary.ts';
-import type { FenceState } from './fence.ts';
 
 // How the ownership record shows that one order book has replaced another. Each function can be repeated after a crash.
 

@@ -1,7 +1,6 @@
 import { DEFAULT_FENCE_TIMEOUT_SECONDS } from '@sluice/contract';
 import type { Clock } from '@sluice/runtime/clock';
-import type { Archive } from '../archive.ts';
-import type { FenceState } from '../fencing/fence.ts';
+import type { Archive, FenceState } from '../archive.ts';
 
 /** Added to the writer's timeout for the commands that it has in flight, and for clocks that run at different rates. */
 const IN_FLIGHT_MS = 5_000;

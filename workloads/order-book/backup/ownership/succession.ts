@@ -1,5 +1,4 @@
-import type { Archive } from '../archive.ts';
-import type { FenceState } from '../fencing/fence.ts';
+import type { Archive, FenceState } from '../archive.ts';
 import { nextTimeline } from '../histories.ts';
 import { isClaimed } from './record.ts';
 
