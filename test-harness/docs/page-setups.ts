@@ -63,7 +63,7 @@ export const pageSetups: Readonly<Record<string, PageSetup>> = {
     notRun: { 'kubectl sluice book promote': NEEDS_PODS, 'kubectl sluice book demote': NEEDS_PODS },
   },
   'operations/failing-nodes.md': {
-    notRun: { 'kubectl cordon': NEEDS_KIND, 'kubectl sluice fleet evacuate': NEEDS_KIND },
+    notRun: { 'kubectl cordon': NEEDS_KIND, 'kubectl drain': NEEDS_KIND, 'kubectl sluice fleet evacuate': NEEDS_KIND },
   },
   'operations/fleet-upgrades.md': {
     files: { 'apiVersion:': 'upgrade.yaml' },

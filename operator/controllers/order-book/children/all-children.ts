@@ -26,13 +26,15 @@ export function childrenOf(model: Model, progress: Progress, workload: Workload)
   const leases = [leaseName(name), ...members];
   const rules = [leaseRule(leases), ...(book.spec.backup === undefined ? [] : [readLeases([backupName(name)])])];
   const identity = podIdentity(metadata, rules, book.spec.serviceAccount, accountPullSecrets(book.spec.pod, platform));
+  // Members that have stopped after a data loss form no quorum, and an eviction keeps their volumes.
+  const budget = disruptionBudget(metadata, bookLabels(name), { evictsUnready: progress.data.loss !== undefined });
   return [
     leaderLease(model, progress, workload.size),
     ...members.map((member) => emptyLease(bookChild(book, member))),
     configMap(metadata, { [CONFIG_FILE]: configText(book) }),
     ...withRole(identity, workload.restorePlace),
     ...services(model),
-    ...(hasFileJournal ? [] : [readService(book, workload.size), disruptionBudget(metadata, bookLabels(name))]),
+    ...(hasFileJournal ? [] : [readService(book, workload.size), budget]),
     ...memberPolicy(model),
     ...backupSupport(model, progress, leases),
     ...backupStatefulSet(model, progress, workload),

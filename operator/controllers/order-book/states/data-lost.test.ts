@@ -1,6 +1,6 @@
 import type { OrderBook } from '@sluice/api';
 import { bookRequests, dataLossKeys, quorumKeys, reportKeys } from '@sluice/contract';
-import type { Lease, StatefulSet } from '@sluice/runtime';
+import type { Lease, PodDisruptionBudget, StatefulSet } from '@sluice/runtime';
 import { describe, expect, test } from 'vitest';
 import { backup, bookWith, leaderLease, leaseWith, observedWith, planned } from '../testing/plans.ts';
 
@@ -45,6 +45,13 @@ describe('one member', () => {
     expect(ready).toMatchObject({ status: 'False', reason: 'DataLost', message });
     expect(events).toMatchObject([{ type: 'Warning', reason: 'DataLost', note: message }]);
     expect([status?.sequence, accepted]).toEqual(['6', [undefined, undefined]]);
+  });
+
+  test('a drain may evict an unready member only while the data is lost', () => {
+    const policyWith = (lease: Lease) =>
+      seen(book, lease).find<PodDisruptionBudget>('PodDisruptionBudget', 'spot')?.spec;
+    expect(policyWith(lost)).toMatchObject({ maxUnavailable: 1, unhealthyPodEvictionPolicy: 'AlwaysAllow' });
+    expect(policyWith(leaderLease(6))).toEqual({ maxUnavailable: 1, selector: expect.anything() });
   });
 
   test('with spec.backup, the message names the lost volume and how to restore', () => {
