@@ -31,7 +31,7 @@ import { applyRecordedPolicy, changeLedger, ledgerKey, releaseLeftovers } from '
 import { observe } from './observe.ts';
 import type { Observed } from './observed.ts';
 import { type CounterEffect, plan } from './plan.ts';
-import { counterIssuer } from './state/predecessor.ts';
+import { counterIssuer } from './state/deleted-namespace.ts';
 
 export interface SequenceCounterOptions extends WorkloadOptions {
   readonly catalog: Pick<ImageCatalog, 'sequenceCounter' | 'imagePullSecrets'>;

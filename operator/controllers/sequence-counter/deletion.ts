@@ -3,7 +3,7 @@ import { controllerOf, defaultPlanSettings, type Lease } from '@sluice/runtime';
 import { isOrphaning } from '../framework/orphaning.ts';
 import type { Model } from './assess.ts';
 import { hasFinalizer, isBound, isMarkedForDeletion, isMarkedUnverified, referenceTo } from './ledger/binding.ts';
-import { placeholderLedger } from './ledger/builders.ts';
+import { placeholderLedger } from './ledger/create-and-raise.ts';
 import { fixedSettingsAnnotation } from './ledger/fixed-settings.ts';
 import { knownMarks } from './ledger/marks.ts';
 import type { LedgerChange } from './ledger/writes.ts';

@@ -14,7 +14,7 @@ import { labeledOwner } from '../../children/labels.ts';
 import { DATA_VERSION_ANNOTATION } from '../../framework/release-channel.ts';
 import { ledgerLabels } from '../children/labels.ts';
 import { fixedSettingsAnnotation } from './fixed-settings.ts';
-import { originOf, statusLedgerUid } from './origin.ts';
+import { originOf, statusLedgerUid } from './restore-detection.ts';
 
 // Under deletionPolicy Retain the ledger has no owner reference, because foreground deletion removes dependents before any
 // finalizer runs. An annotation binds it to its SequenceCounter instead. All functions here are pure.

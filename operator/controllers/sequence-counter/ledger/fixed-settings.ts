@@ -1,16 +1,8 @@
 import type { SequenceCounter } from '@sluice/api';
-import {
-  chooseDefaultCounter,
-  cycleText,
-  findRedefinition,
-  HIGH_PREFIX,
-  type Marks,
-  originKeys,
-  parseJson,
-  propertiesOf,
-} from '@sluice/contract';
+import { cycleText, findRedefinition, type Marks, originKeys, parseJson, propertiesOf } from '@sluice/contract';
 import type { Lease } from '@sluice/runtime';
 import type { Rejection } from '../../framework/acceptance.ts';
+import { initialDefault } from './default-counter.ts';
 import { placementOf } from './location.ts';
 
 // The CRD compares a spec only with the previous one, so it misses a counter or a SequenceCounter that is removed and
@@ -55,17 +47,7 @@ export function fixedSettingsAnnotation(counter: SequenceCounter, ledger: Lease 
 
 /** Returns the counter that serves requests without a name. It is chosen once, and may have left the spec since. */
 export function defaultCounterOf(counter: SequenceCounter, ledger: Lease | undefined): string {
-  const recorded = recordedDefault(recordedFor(counter, ledger));
-  if (recorded !== undefined) return recorded;
-  const names = counter.spec.counters.map(({ name }) => name);
-  const hadLedger = counter.metadata.annotations?.[originKeys.ledgerUid] !== undefined;
-  const running = counter.status?.counters?.map(({ name }) => name) ?? names;
-  if (hadLedger || isBoundTo(counter, ledger)) return chooseDefaultCounter(names, running);
-  const marks = ledger && Object.keys(ledger.metadata.annotations ?? {}).filter((key) => key.startsWith(HIGH_PREFIX));
-  return chooseDefaultCounter(
-    names,
-    marks?.map((key) => key.slice(HIGH_PREFIX.length)),
-  );
+  return recordedDefault(recordedFor(counter, ledger)) ?? initialDefault(counter, ledger, isBoundTo(counter, ledger));
 }
 
 /** Returns the names of all families that the ledger has or had. */

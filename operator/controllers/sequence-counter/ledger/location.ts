@@ -14,8 +14,8 @@ export interface ExternalStore {
   readonly table?: string | undefined;
 }
 
-const inLease = { type: 'Lease', name: HOME } as const;
-type Location = typeof inLease | ExternalStore;
+export const inLease = { type: 'Lease', name: HOME } as const;
+export type Location = typeof inLease | ExternalStore;
 
 /** The current and the desired location of the ledger. */
 export interface Placement {
@@ -49,10 +49,4 @@ function specifiedLocation({ postgres, redis, etcd }: SequenceCounter['spec']['s
   if (postgres) return { ...postgres, type: 'Postgres', name: `Postgres/${postgres.secretName}/${postgres.table}` };
   if (redis) return { ...redis, type: 'Redis', name: `Redis/${redis.secretName}` };
   return etcd ? { ...etcd, type: 'Etcd', name: `Etcd/${etcd.secretName}` } : inLease;
-}
-
-/** Returns where the replicas should migrate the ledger next. `areReady` means that all are configured for the store. */
-export function destinationOf({ current, wanted, isRehearsal, isLeaving }: Placement, areReady: boolean): Location {
-  if (isLeaving) return inLease;
-  return areReady && !isRehearsal ? wanted : current;
 }

@@ -9,11 +9,12 @@ import {
   REVISION_MARGIN,
   REVISION_MARK,
 } from '@sluice/contract';
-import type { GrantedAdvance } from '../ledger/builders.ts';
+import type { GrantedAdvance } from '../ledger/create-and-raise.ts';
 import { highWaterIn, knownMarks, nextNumbers } from '../ledger/marks.ts';
-import { MAX_REQUEST_LENGTH, originOf, statusLedgerUid } from '../ledger/origin.ts';
+import { findUnreachableStore } from '../ledger/migration.ts';
+import { MAX_REQUEST_LENGTH, originOf, statusLedgerUid } from '../ledger/restore-detection.ts';
 import type { Evidence } from './evidence.ts';
-import { isStranded, type Regression } from './regression.ts';
+import type { Regression } from './regression.ts';
 
 /** The response to a request to advance the ledger. It is empty if there is no request. */
 interface Verdict {
@@ -121,7 +122,8 @@ function grant(request: Request): Verdict {
   }
   const revision = known.get(REVISION_MARK);
   if (revision !== undefined) marks.set(REVISION_MARK, revision + REVISION_MARGIN);
-  return { granted: { marks, request: text, abandonsStore: isStranded(request) } };
+  const abandonsStore = findUnreachableStore(request.placement, request.reports) !== undefined;
+  return { granted: { marks, request: text, abandonsStore } };
 }
 
 /** Returns the smallest number that a request may specify for a counter, or undefined if its status is invalid. */

@@ -3,7 +3,8 @@ import { isOwn } from '@sluice/runtime';
 import { truncateMessage } from '../../sanitize-text.ts';
 import { isMarkedUnverified, isUnverified } from '../ledger/binding.ts';
 import { highWaterIn, type LedgerContent, numberIn } from '../ledger/marks.ts';
-import { originOf, statusLedgerUid } from '../ledger/origin.ts';
+import { findUnreachableStore } from '../ledger/migration.ts';
+import { originOf, statusLedgerUid } from '../ledger/restore-detection.ts';
 import type { Evidence } from './evidence.ts';
 
 /** Why no numbers may be issued from the ledger. */
@@ -74,16 +75,9 @@ function rolledBack({ counter, members, placement }: Evidence, content: LedgerCo
   return { reason: 'LedgerBehind', message: `The ledger has lost writes: ${rollback}.`, lostIn: 'Lease' };
 }
 
-function unreachable(evidence: Evidence): Regression | undefined {
-  if (!isStranded(evidence)) return undefined;
-  const { current, wanted } = evidence.placement;
-  const message = `The ledger cannot be migrated from ${current.name} to ${wanted.name}, because no replica can use ${current.name}.`;
-  return { reason: 'LedgerUnreachable', message };
-}
-
-/** Whether the spec moves the ledger out of an external store that no replica can use. An advance abandons that store. */
-export function isStranded({ placement, reports }: Evidence): boolean {
-  return placement.isLeaving && reports.store.length > 0 && !reports.usable.includes(placement.current.name);
+function unreachable({ placement, reports }: Evidence): Regression | undefined {
+  const message = findUnreachableStore(placement, reports);
+  return message === undefined ? undefined : { reason: 'LedgerUnreachable', message };
 }
 
 function refusedByReplica({ counter, placement, reports }: Evidence, content: LedgerContent): Regression | undefined {

@@ -1,11 +1,11 @@
 import type { Marks } from '@sluice/contract';
 import type { Lease } from '@sluice/runtime';
 import { isBound } from '../ledger/binding.ts';
-import type { GrantedAdvance } from '../ledger/builders.ts';
+import type { GrantedAdvance } from '../ledger/create-and-raise.ts';
 import { type LedgerContent, nextNumbers } from '../ledger/marks.ts';
 import { readAdvance } from './advance.ts';
+import { incidentOf, inheritedLedger } from './deleted-namespace.ts';
 import type { Evidence } from './evidence.ts';
-import { incidentOf, inheritedLedger } from './predecessor.ts';
 import { findRegression, type Regression } from './regression.ts';
 
 /** The state of a SequenceCounter's ledger. The transitions are drawn in docs/development/architecture.md. */

@@ -2,7 +2,7 @@ import { ACCEPT_DATA_LOSS_KEY, ADVANCE_KEY, ADVANCE_REASON_KEY, REVISION_MARK, r
 import type { ConditionInput } from '@sluice/runtime';
 import { truncateMessage } from '../../sanitize-text.ts';
 import type { Model } from '../assess.ts';
-import { originOf } from '../ledger/origin.ts';
+import { originOf } from '../ledger/restore-detection.ts';
 import type { StoppedState } from '../state/step.ts';
 import { storeOutage } from './ready.ts';
 
