@@ -164,7 +164,8 @@ test('an eviction succeeds and fails no request while the operator is down', tag
   }),
 );
 
-describe.concurrent('three quick releases with evictions and a doubling load', tagged, () => {
+// Three apps at once would saturate two cores.
+describe('three quick releases with evictions and a doubling load', tagged, () => {
   test.for([
     { type: 'Rolling' },
     { type: 'Canary', canary: { steps: [25, 100].map((weight) => ({ weight, pauseSeconds: 10 })) } },
@@ -172,11 +173,11 @@ describe.concurrent('three quick releases with evictions and a doubling load', t
   ])('$type: no request fails, no stream is cut, and no version returns', (strategy, { expect }) =>
     scene(async (shop) => {
       const { namespace, apply, reaches } = shop;
-      const autoscaling = { minReplicas: 2, maxReplicas: 3 };
+      const autoscaling = { minReplicas: 2, maxReplicas: 3, targetCPUUtilizationPercentage: 6 };
       const settings = { ...defaultDeadlines, expose: throughGateway(hostOf(namespace)), autoscaling, strategy };
-      // Two pods use about half of their CPU requests at first, and the default target is 60%.
+      // The doubled load takes two pods above their target of 12m.
       const specOf = (version: number) =>
-        spec(String(version), { KEEP_ALIVE: '1', WORK_MS: '3' }, { ...settings, replicas: undefined }, '50m');
+        spec(String(version), { KEEP_ALIVE: '1', WORK_MS: '1' }, { ...settings, replicas: undefined }, '200m');
       await apply(specOf(1));
       await reaches('version 1', complete('1'));
       await using clients = new Clients(hostOf(namespace));
