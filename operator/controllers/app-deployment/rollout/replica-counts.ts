@@ -105,6 +105,9 @@ export function nextSizes(
   const surplus = (one: RevisionSize): number => requested(one) - isStable(one) * kept;
   let spare = sum(requested) - leastAvailable - (requested(current) - available(current));
   for (const old of oldestFirst) spare -= shrink(old, Math.min(spare, surplus(old), requested(old) - available(old)));
+  // Replacing the last pod of an old revision would bring back a version that clients have left.
+  const vanished = oldestFirst.filter((old) => current.available > 0 && old.requested === 1 && old.ready === 0);
+  for (const old of vanished) shrink(old, surplus(old));
   let excess = sum(available) - leastAvailable;
   for (const old of oldestFirst) {
     const before = available(old);

@@ -140,6 +140,17 @@ describe('an eviction fails no request and moves no traffic', () => {
   });
 });
 
+test('the old version does not return if its last pod is evicted during a rolling update', () => {
+  const cluster = started({ replicas: 2 });
+  release(cluster, 'v2');
+  runFor(cluster, 30);
+  expect(serving(cluster)).toEqual({ v1: 1, v2: 1 });
+  // The second pod of v2 needs longer than a new pod of v1 would.
+  const { behavior } = cluster;
+  cluster.behavior = (version) => ({ ...behavior(version), startSeconds: version === 'v2' ? 60 : 5 });
+  expect(evict(cluster, podOf(cluster, 'v1')).responses).toEqual(['v2', 'v2,v2']);
+});
+
 test('the pods of a broken application can be evicted', () => {
   const cluster = started({ replicas: 2 });
   cluster.live().forEach(crash);
