@@ -22,6 +22,7 @@ const bookControllerLayers = [
   'file-journal',
   'transition',
   'validation',
+  'requests',
   'states',
   'children',
   'status',

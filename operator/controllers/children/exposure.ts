@@ -102,8 +102,10 @@ export function exposedThroughPolicy(
 const HOST_TAKEN_MS = 30_000;
 
 /** Returns the requeue delay in milliseconds after a host conflict, because no event signals that the host is free. */
-export function exposureRequeueMs({ condition }: Exposure): number | undefined {
-  return condition?.reason === 'HostTaken' ? HOST_TAKEN_MS : undefined;
+export function exposureRequeueMs({ condition, claim }: Exposure): number | undefined {
+  // A resource that is to be exposed has a claim, unless another one owns the host.
+  const isHostTaken = condition !== undefined && claim === undefined;
+  return isHostTaken ? HOST_TAKEN_MS : undefined;
 }
 
 /**

@@ -41,10 +41,7 @@ export interface OrderBookOptions extends WorkloadOptions {
   readonly clock?: Clock;
 }
 
-/**
- * Returns the controller that reconciles OrderBooks. Orders never depend on it: the members' journal is the source of
- * truth.
- */
+/** Orders never depend on this controller: the members' journal is the source of truth. */
 export function orderBookController({
   catalog,
   podSecurityIds,

@@ -86,8 +86,8 @@ export async function observe(
     expandableClasses: await expandableClasses(ctx, claimsToExpand(effective.book, effective.claims)),
     isClassMissing: newClass !== undefined && (await readClass(ctx, newClass)) === undefined,
     quotas: isConverting(effective, false) ? await listLive(ctx, ResourceQuota, namespace, {}) : [],
-    backupClaim: await observeBackupClaim(ctx, book, observed.backup),
-    domains: await observeDomains(ctx, book, effective.pods),
+    backupClaim: await observeBackupClaim(ctx, observed),
+    domains: await observeDomains(ctx, effective),
     claimHolder: await findClaimHolder(ctx, effective),
   };
 }
@@ -116,10 +116,7 @@ async function observeBackup(ctx: ReconcileContext, book: OrderBook): Promise<Ob
   };
 }
 
-/**
- * If `book` is being restored from a ReadWriteOnce volume, returns the name of the OrderBook whose backup pod has that
- * volume attached. The restore can then run only on that pod's node.
- */
+/** Returns the OrderBook whose backup pod holds the ReadWriteOnce volume of a restore, which must run on its node. */
 async function findClaimHolder({ cache, client, signal }: ReconcileContext, observed: Effective) {
   const { book } = observed;
   if (book.restoreFrom === undefined || book.status?.sequence !== undefined) return undefined;
@@ -150,10 +147,7 @@ async function expandableClasses(ctx: ReconcileContext, claims: PersistentVolume
   return growing;
 }
 
-async function readClass(
-  { client, signal }: ReconcileContext,
-  name: string,
-): Promise<Partial<StorageClass> | undefined> {
+async function readClass({ client, signal }: ReconcileContext, name: string) {
   try {
     return await client.get(StorageClass, { namespace: '', name }, { signal });
   } catch (error) {

@@ -27,10 +27,7 @@ const WAIT_FOR_SOURCE_MS = 10_000;
 /** Upper bound of the requeue delay, because timers do not support much longer delays. */
 const MAX_WAIT_MS = 86_400_000;
 
-/**
- * Computes the desired state from the observed state, without side effects. `rejection` is the reason why a previous
- * plan, computed without it, could not be applied.
- */
+/** Computes the desired state without side effects. `rejection` is why the previous plan could not be applied. */
 export function plan(observed: Observed, nowMs: number, rejection?: Rejection): BookPlan {
   const model = assess(effectiveOf(observed, nowMs), nowMs);
   const state = step(model, rejection);

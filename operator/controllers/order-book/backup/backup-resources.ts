@@ -34,10 +34,7 @@ export function keptSnapshots({ book, backup: { lease, resources } }: Observed, 
   return [...new Set(names)].toSorted().slice(-MAX_KEPT_SNAPSHOTS);
 }
 
-/**
- * Plans one Backup resource for each scheduled snapshot that the backup pod reports, and keeps at most
- * `REPORTED_SNAPSHOTS` such resources in total.
- */
+/** Plans one Backup resource for each reported scheduled snapshot, and keeps `REPORTED_SNAPSHOTS` of them. */
 export function syncBackupRecords({ book, backup: { lease, statefulSet, resources } }: Observed): BookEffect[] {
   if (book.spec.backup === undefined || statefulSet === undefined) return [];
   const scheduled = readBackup(lease)?.snapshots.filter(({ requests }) => requests.length === 0) ?? [];

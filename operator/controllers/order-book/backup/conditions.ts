@@ -36,21 +36,27 @@ export function backupFields({ backup }: Observed): Partial<OrderBookStatus> {
 
 /** `isHibernated` means that the backup pod is stopped and its last report is still valid. */
 export function backedUp(observed: Effective, isHibernated: boolean): ConditionInput {
-  const { book, backup } = observed;
   const type = 'BackedUp';
-  const { problem, backedUpAt } = readBackup(backup.lease) ?? {};
-  if (backup.podRejection !== undefined)
-    return { type, status: 'False', reason: 'PodRejected', message: backup.podRejection };
+  const target = targetChangeRejection(observed) === undefined ? targetOf(observed) : 'the previous target';
+  const archiving = { reason: 'FollowsTheLog', message: `Commands are being archived to ${target}.` };
+  return { type, ...(findBackupProblem(observed, isHibernated) ?? { status: 'True', ...archiving }) };
+}
+
+export function findBackupProblem(observed: Observed, isHibernated: boolean): Omit<ConditionInput, 'type'> | undefined {
+  const { podRejection, lease } = observed.backup;
+  const { problem, backedUpAt } = readBackup(lease) ?? {};
+  if (podRejection !== undefined) return { status: 'False', reason: 'PodRejected', message: podRejection };
   if (problem !== undefined)
-    return { type, status: 'False', reason: reasons[problem.code] ?? 'BackupFails', message: describeProblem(problem) };
+    return { status: 'False', reason: reasons[problem.code] ?? 'BackupFails', message: describeProblem(problem) };
   // A running backup pod reports its own lag. During hibernation, nothing would archive the remaining commands.
   const interruption = isHibernated ? archiveBehind(observed) : podNotReady(observed);
-  if (interruption !== undefined) return { type, ...interruption };
-  const target = objectStoreUrl(book.spec.backup?.target) ?? `volume ${book.spec.backup?.target.volume?.claimName}`;
-  if (backedUpAt === undefined)
-    return { type, status: 'Unknown', reason: 'NotReported', message: `Waiting for the first snapshot in ${target}.` };
-  const inUse = targetChangeRejection(observed) === undefined ? target : 'the previous target';
-  return { type, status: 'True', reason: 'FollowsTheLog', message: `Commands are being archived to ${inUse}.` };
+  if (interruption !== undefined || backedUpAt !== undefined) return interruption;
+  const message = `Waiting for the first snapshot in ${targetOf(observed)}.`;
+  return { status: 'Unknown', reason: 'NotReported', message };
+}
+
+function targetOf({ book: { spec } }: Observed): string {
+  return objectStoreUrl(spec.backup?.target) ?? `volume ${spec.backup?.target.volume?.claimName}`;
 }
 
 function podNotReady({ book, backup }: Observed): Omit<ConditionInput, 'type'> | undefined {

@@ -1,27 +1,23 @@
-import type { OrderBook } from '@sluice/api';
 import { PersistentVolumeClaim, type ReconcileContext } from '@sluice/runtime';
 import { managedByLabel } from '../../children/labels.ts';
 import type { Rejection } from '../../framework/acceptance.ts';
 import type { BookEffect } from '../effects.ts';
-import type { BackupClaimState, Observed, ObservedBackup } from '../observed.ts';
+import type { Observed } from '../observed.ts';
 import { claimOrdinal } from '../spec/names.ts';
 import { emptyClaim } from '../volumes/claims.ts';
 
 // The PersistentVolumeClaim of a backup target. It has no owner and is in no manifest, so no deletion of the order book
 // takes the backups with it.
 
-export async function observeBackupClaim(
-  { cache, client, signal }: ReconcileContext,
-  { metadata, spec }: OrderBook,
-  { statefulSet }: ObservedBackup,
-): Promise<BackupClaimState> {
+export async function observeBackupClaim({ cache, client, signal }: ReconcileContext, { book, backup }: Observed) {
+  const { metadata, spec } = book;
   const name = spec.backup?.target.volume?.claimName;
   if (name === undefined) return undefined;
   const key = { namespace: metadata.namespace ?? '', name };
   const labels = cache.get(PersistentVolumeClaim, key)?.metadata.labels;
   const owner = labels?.['app.kubernetes.io/instance'] ?? metadata.name;
   if (claimOrdinal(owner, name) !== undefined) return 'member';
-  const mayBeMissing = spec.backup?.initialVolumeSize !== undefined && !statefulSet?.status?.readyReplicas;
+  const mayBeMissing = spec.backup?.initialVolumeSize !== undefined && !backup.statefulSet?.status?.readyReplicas;
   const isMissing = mayBeMissing && (await client.get(PersistentVolumeClaim, key, { signal })) === undefined;
   return isMissing ? 'missing' : undefined;
 }

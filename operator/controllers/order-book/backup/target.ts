@@ -18,10 +18,7 @@ const SECRETS_FOLDER = '/etc/sluice-backup';
 export const TARGET_FOLDER = '/backups';
 const secretKeys = { ...backupSecretKeys, ...cloudBackupSecretKeys };
 
-/**
- * Returns the parts of a pod for reading or writing the backups of `book`. The Secrets are mounted as optional, so that
- * the program can start and report a missing one.
- */
+/** The Secrets are mounted as optional, so that the program can start and report a missing one. */
 export function targetParts(place: BackupPlace, book: BackedUpBook) {
   const { s3, volume } = place.target;
   const sources = secretItems(place).map(({ name, items }) => ({ secret: { name, optional: true, items } }));

@@ -44,12 +44,7 @@ export function unrecordedClaims(model: Model, progress: Progress): PlannedApply
 type ClaimChange = Partial<Record<'version' | 'size', string | undefined>>;
 
 /** Claims retained from an earlier OrderBook are changed only after a StatefulSet uses them again. */
-function updateClaim(
-  model: Model,
-  progress: Progress,
-  claim: PersistentVolumeClaim,
-  change: ClaimChange,
-): PlannedApply[] {
+function updateClaim(model: Model, progress: Progress, claim: PersistentVolumeClaim, change: ClaimChange) {
   const { book, statefulSet } = model;
   if (statefulSet === undefined || isTerminating(claim)) return [];
   const { name, namespace = '', annotations: live = {} } = claim.metadata;

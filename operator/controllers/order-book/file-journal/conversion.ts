@@ -21,10 +21,7 @@ export function fileJournalTemplate(statefulSet: StatefulSet | undefined): PodTe
   return template === undefined || hasRaftSidecar(template) ? undefined : template;
 }
 
-/**
- * Whether the plan replaces a file journal with the replicated log: on request, or because its template cannot be kept.
- * `isRecovering` means that the member still needs its recover container.
- */
+/** Whether the plan replaces a file journal with the replicated log: on request, or because its template cannot be kept. */
 export function isConverting({ book, statefulSet, pods, images }: Effective, isRecovering: boolean): boolean {
   if (statefulSet === undefined) return pods.some((pod) => !hasRaftSidecar(pod));
   if (fileJournalTemplate(statefulSet) === undefined) return false;

@@ -12,8 +12,6 @@ export interface Report {
   readonly version: string;
   /** The state of trade publishing. Undefined if the leader publishes no trades or does not know the state yet. */
   readonly publication: Publication | undefined;
-  /** Set while the leader rejects orders because its volume is full. */
-  readonly isVolumeFull?: true;
 }
 
 interface Publication {
@@ -23,36 +21,22 @@ interface Publication {
   readonly waiting: string;
   /** The error message, if `state` is not `ok`. */
   readonly sentence: string;
-  /** The last command whose account events the broker has acknowledged. Absent unless the leader publishes them. */
-  readonly eventsAcknowledged?: string;
 }
 
 /** Parses the leader's Lease. Returns undefined if no member has reported yet, or if the report is invalid. */
 export function readReport(lease: Lease | undefined): Report | undefined {
-  const { epoch, sequence, version, isVolumeFull } = leaderReport.read(lease);
+  const { epoch, sequence, version } = leaderReport.read(lease);
   const holder = lease?.spec?.holderIdentity ?? '';
   if (version === undefined || epoch === undefined || sequence === undefined) return undefined;
   // Ignore a holder that would not fit in the status. A real member never writes one.
   if (holder !== '' && !isValidText(holder, 253)) return undefined;
-  return {
-    holder,
-    epoch: String(epoch),
-    sequence: String(sequence),
-    version,
-    publication: readPublication(lease),
-    ...(isVolumeFull && { isVolumeFull }),
-  };
+  return { holder, epoch: String(epoch), sequence: String(sequence), version, publication: readPublication(lease) };
 }
 
 function readPublication(lease: Lease | undefined): Publication | undefined {
-  const { publishState: state, tradesWaiting, publishMessage = '', eventsAcknowledged } = leaderReport.read(lease);
+  const { publishState: state, tradesWaiting, publishMessage = '' } = leaderReport.read(lease);
   if (state === undefined || tradesWaiting === undefined) return undefined;
-  return {
-    state,
-    waiting: String(tradesWaiting),
-    sentence: truncateMessage(publishMessage),
-    ...(eventsAcknowledged !== undefined && { eventsAcknowledged: String(eventsAcknowledged) }),
-  };
+  return { state, waiting: String(tradesWaiting), sentence: truncateMessage(publishMessage) };
 }
 
 export function isNumber(text: string | undefined): text is string {

@@ -18,8 +18,9 @@ export interface Loss {
   readonly kind: 'DataLost' | 'QuorumLost' | 'RestoreUnverified';
   /** A description of how the data was lost, in full sentences. */
   readonly cause: string;
-  /** A description of what happens if a user accepts the data loss. Undefined while the loss cannot be accepted. */
-  readonly outcome: string | undefined;
+  readonly canAccept: boolean;
+  /** A description of what happens if a user accepts the loss. */
+  readonly outcome: string;
   /** The ID of the surviving member from whose log the order book would continue. */
   readonly survivor?: string;
   /** With `DataLost`: the last command that the volumes hold. */
@@ -36,10 +37,10 @@ export function findShortVolume({ book, lease }: Observed, acknowledged: bigint)
   const outcome = found === 0n ? 'start over with an empty order book' : `continue from command ${found}`;
   if (lease !== undefined && isRestored(lease.metadata) && found >= acknowledged) {
     const cause = `The order book was restored from a cluster backup and may lack later orders. ${volume}.`;
-    return { kind: 'RestoreUnverified', cause, outcome: `accept the loss and ${outcome}` };
+    return { kind: 'RestoreUnverified', cause, canAccept: true, outcome: `accept the loss and ${outcome}` };
   }
   const cause = `${volume}, but the order book had reached sequence number ${acknowledged} or later.`;
-  return { kind: 'DataLost', cause, outcome, lostAfter: found };
+  return { kind: 'DataLost', cause, canAccept: true, outcome, lostAfter: found };
 }
 
 /** Returns the members' Leases. A member that was scaled away leaves its Lease behind, but has no pod to continue from. */
@@ -62,7 +63,7 @@ export function findLostVoters(observed: Observed): Loss | undefined {
   if (holders.length === 0) {
     const content = members.some(hasForeignLog) ? 'empty or foreign' : 'empty';
     const cause = `No member has the order book’s data: ${volumes} ${lostPods.size === 1 ? 'is' : 'are'} ${content}.`;
-    return { kind: 'DataLost', cause, outcome: 'start over with an empty order book', lostAfter: 0n };
+    return { kind: 'DataLost', cause, canAccept: true, outcome: 'start over with an empty order book', lostAfter: 0n };
   }
   const cause = `${lost.length} of ${voters.length} voting members lost their volumes (${volumes}).`;
   const silent = holders
@@ -70,12 +71,13 @@ export function findLostVoters(observed: Observed): Loss | undefined {
     .map(({ metadata }) => metadata.name);
   const best = holders.toSorted(byPosition).at(-1);
   const survivor = best && memberIdOf(best);
+  const outcome = `continue from ${best?.metadata.name}, which may lack the latest orders`;
   if (silent.length > 0 || survivor === undefined) {
     const waiting = `Recovery from a survivor must wait until ${silent.join(', ')} reports its log position.`;
-    return { kind: 'QuorumLost', cause: `${cause} ${waiting}`, outcome: undefined };
+    return { kind: 'QuorumLost', cause: `${cause} ${waiting}`, canAccept: false, outcome };
   }
-  const outcome = `continue from ${best?.metadata.name}, which may lack the latest orders`;
-  return { kind: 'QuorumLost', cause, outcome, survivor, survivorSequence: memberReport.read(best).sequence ?? 0n };
+  const survivorSequence = memberReport.read(best).sequence ?? 0n;
+  return { kind: 'QuorumLost', cause, canAccept: true, outcome, survivor, survivorSequence };
 }
 
 /** Returns the member IDs of the voters. */

@@ -1,5 +1,5 @@
-import type { OrderBook } from '@sluice/api';
 import { KubeApiError, Node, type Pod, type ReconcileContext } from '@sluice/runtime';
+import type { Effective } from '../observed.ts';
 import { HOSTNAME_LABEL } from './spread.ts';
 
 /** The cache replaces a pod's object whenever the pod changes, so a steady member costs no request. */
@@ -9,11 +9,7 @@ const nodeLabels = new WeakMap<Pod, Readonly<Record<string, string>>>();
  * Returns each scheduled pod's value of `spec.spread.topologyKey`, by pod name. A namespace-scoped installation may not
  * read nodes, and knows only the topology labels that Kubernetes copies to pods.
  */
-export async function observeDomains(
-  ctx: ReconcileContext,
-  { spec }: OrderBook,
-  pods: readonly Pod[],
-): Promise<Map<string, string>> {
+export async function observeDomains(ctx: ReconcileContext, { book: { spec }, pods }: Effective) {
   const domains = new Map<string, string>();
   if (spec.spread === undefined) return domains;
   for (const pod of pods) {

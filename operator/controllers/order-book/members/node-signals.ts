@@ -61,12 +61,7 @@ export function readNodeSignals(lease: Lease): number {
 }
 
 /** Updates the readiness losses in the `stored` status of a member, because a pod records only its last transition. */
-export function readinessLossesOf(
-  pod: Pod,
-  pods: readonly Pod[],
-  stored: OrderBookMember | undefined,
-  nowMs: number,
-): string[] {
+export function readinessLossesOf(pod: Pod, pods: readonly Pod[], stored: OrderBookMember | undefined, nowMs: number) {
   const { creationTimestamp = '', deletionTimestamp } = pod.metadata;
   const ready = pod.status?.conditions?.find(({ type }) => type === 'Ready');
   const isLost = stored?.ready === true && ready?.status === 'False' && deletionTimestamp === undefined;

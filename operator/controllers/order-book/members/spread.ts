@@ -25,10 +25,7 @@ const MIN_DOMAINS = 3;
 /** Members that start together can wait briefly for each other, until the emptier nodes have their members back. */
 const RELAX_AFTER_MS = 60_000;
 
-/**
- * Returns the topology spread constraints. The topology key in `spec.spread` is required, or else the node, unless
- * `mayShareNodes`. The others are best effort.
- */
+/** The topology key of `spec.spread` is required, or else the node, unless `mayShareNodes`. The others are best effort. */
 export function spreadOf(book: OrderBook, mayShareNodes = false): Constraint[] {
   const { metadata, spec } = book;
   const keys = spec.spread === undefined ? [TOPOLOGY_LABELS.region, TOPOLOGY_LABELS.zone] : [spec.spread.topologyKey];

@@ -3,11 +3,11 @@ import { backupReport, bookRequests, leaderReport, type ValuesOf } from '@sluice
 import { firstResult } from '../../framework/checks.ts';
 import type { Model } from '../assess.ts';
 import type { Observed } from '../observed.ts';
-import { type Circumstances, halt, proceed, type TransitionProgress } from '../transition/progress.ts';
+import { type Circumstances, halt, isArchived, proceed, type TransitionProgress } from '../transition/progress.ts';
 import type { PreparingDemotion, Transition } from '../transition/transition.ts';
 import { trialOf } from '../transition/trial-restore.ts';
 import { howToRemoveFence } from './fenced.ts';
-import { finalSequence, isArchived } from './pausing.ts';
+import { finalSequence } from './pausing.ts';
 import type { Phase } from './state.ts';
 
 // Demoted: the backups hold the last command, and the order book waits for its standby to be promoted. It then becomes a

@@ -1,16 +1,15 @@
-import { memberReport, preRestoreBackupName, publishErrors } from '@sluice/contract';
-import { readBackup } from '../../children/backup-report.ts';
+import { leaderReport, memberReport, preRestoreBackupName, publishErrors } from '@sluice/contract';
 import type { Model } from '../assess.ts';
 import { backupResource } from '../backup/backup-resources.ts';
 import type { BookEffect } from '../effects.ts';
 import { readReport } from '../members/leader-report.ts';
-import type { DataLoss } from '../members/lost-volumes.ts';
 import { named, podProblem } from '../members/pods.ts';
 import type { Observed } from '../observed.ts';
+import { checkRestore } from '../requests/restore-in-place.ts';
 import { bookChild, memberLeaseNames } from '../spec/names.ts';
-import { proceed, type TransitionProgress } from '../transition/progress.ts';
+import { type Circumstances, proceed, type TransitionProgress } from '../transition/progress.ts';
 import type { Closing, PreparingRestore, Transition } from '../transition/transition.ts';
-import type { Awaited, Trial } from '../transition/trial-restore.ts';
+import type { Awaited } from '../transition/trial-restore.ts';
 import type { Phase } from './state.ts';
 
 // Pausing: the members reject commands for a restore in place or a demotion, and the last ones are archived and published.
@@ -20,11 +19,14 @@ export function detectPausing({ book }: Model): Phase | undefined {
 }
 
 /** Waits for the members to pause and for a Backup of their state, and then starts to close the history. */
-export function pauseForRestore(observed: Observed, current: PreparingRestore, trial: Trial, loss?: DataLoss) {
+export function advanceRestore(observed: Observed, stored: PreparingRestore, circumstances: Circumstances) {
+  const checked = checkRestore(observed, stored, circumstances);
+  if (!('trial' in checked)) return checked;
+  const { current, trial, lostAfter } = checked;
   // The source is pinned to what the trial restored.
   const source = { folder: trial.folder ?? current.source.folder, toSequence: trial.sequence };
   const closing: Closing = { ...current, step: 'Closing', source };
-  if (loss?.lostAfter !== undefined) return proceed(closing, 'The volumes hold nothing that the backups lack.');
+  if (lostAfter !== undefined) return proceed(closing, 'The volumes hold nothing that the backups lack.');
   const pausing: PreparingRestore = { ...current, step: 'Pausing' };
   const last = finalSequence(observed, current);
   if ('waiting' in last) return proceed(pausing, last.waiting);
@@ -68,12 +70,7 @@ export function finalSequence(observed: Observed, { id, step }: Transition): Awa
   // The outbox is deleted with the volumes.
   if (book.spec.publish !== undefined && (!isPublished || BigInt(report.sequence) < last))
     return waitFor('the broker to acknowledge the last trades');
-  if (BigInt(report?.publication?.eventsAcknowledged ?? last) < last)
+  if (report?.publication !== undefined && (leaderReport.read(lease).eventsAcknowledged ?? last) < last)
     return waitFor('the broker to acknowledge the last account events');
   return { done: last };
-}
-
-export function isArchived({ backup }: Observed, { replaces }: Transition, sequence: bigint): boolean {
-  const report = readBackup(backup.lease);
-  return sequence === 0n || (report?.uid === replaces && BigInt(report.range?.toSequence ?? -1) >= sequence);
 }

@@ -5,10 +5,7 @@ import type { Restored } from '../backup/restore-source.ts';
 import type { DataLoss } from '../members/lost-volumes.ts';
 import type { TransitionProgress } from '../transition/progress.ts';
 
-/**
- * The state of an order book. `step` returns the first one of this list that applies, and the file that is named after a
- * state says when it does. See docs/development/order-book-states.md.
- */
+/** `step` returns the first state of this list that applies. See docs/development/order-book-states.md. */
 export type Phase =
   | { readonly phase: 'Deleting' }
   | { readonly phase: 'Rejected'; readonly rejection: Rejection; readonly isIdle: boolean }

@@ -15,10 +15,7 @@ export interface ThrottledStatus {
   readonly moved: boolean;
 }
 
-/**
- * Copies the members' reports into the status. Updates of the sequence number, follower progress, the number of waiting
- * trades and the `Published` message are rate-limited. Everything else is copied immediately.
- */
+/** Copies the members' reports into the status. What can change with every order is rate-limited. */
 export function throttledStatus(observed: Observed, report?: Report, published?: ConditionInput): ThrottledStatus {
   const { book, highWaterDueInMs } = observed;
   const { sequence, epoch, tradesWaiting, conditions } = book.status ?? {};

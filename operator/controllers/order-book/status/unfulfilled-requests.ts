@@ -4,8 +4,8 @@ import type { Explanation } from '../../framework/checks.ts';
 import { truncateMessage } from '../../sanitize-text.ts';
 import { conflictOf, currentChoice } from '../backup/history-conflict.ts';
 import type { Effective } from '../observed.ts';
+import { readDemotion, readRestore, timelineOf } from '../requests/parse-annotations.ts';
 import type { LiveState } from '../states/state.ts';
-import { readDemotion, readRestore, timelineOf } from '../transition/request-annotations.ts';
 import { isCommitted, isIrrevocable } from '../transition/transition.ts';
 
 // Every annotation in `bookRequests` is carried out, or the status says why not. This file reports the requests that no

@@ -1,7 +1,9 @@
 import type { PreflightCheck } from '@sluice/api';
 import type { ConditionInput } from '@sluice/runtime';
+import { readBackup } from '../../children/backup-report.ts';
 import { truncateMessage } from '../../sanitize-text.ts';
 import type { DataLoss } from '../members/lost-volumes.ts';
+import type { Observed } from '../observed.ts';
 import { storedPhase, type Transition } from './transition.ts';
 
 /** What one reconcile does to a transition. */
@@ -41,4 +43,10 @@ export function proceed(next: Transition, message: string): TransitionProgress {
 /** The transition does not start, or stays at `next`. */
 export function halt(next: Transition | undefined, reason: string, message: string): TransitionProgress {
   return { next, condition: { type: 'Transitioning', status: 'False', reason, message: truncateMessage(message) } };
+}
+
+/** Whether the backups of the history that the transition replaces reach `sequence`. */
+export function isArchived({ backup }: Observed, { replaces }: Transition, sequence: bigint): boolean {
+  const report = readBackup(backup.lease);
+  return sequence === 0n || (report?.uid === replaces && BigInt(report.range?.toSequence ?? -1) >= sequence);
 }

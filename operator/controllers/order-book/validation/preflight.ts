@@ -1,9 +1,8 @@
 import { type BookOperation, type BookStop, type PreflightCheck, preflight } from '@sluice/api';
 import { bookRequests } from '@sluice/contract';
-import type { ConditionInput } from '@sluice/runtime';
 import type { Rejection } from '../../framework/acceptance.ts';
 import type { Model } from '../assess.ts';
-import { backedUp } from '../backup/conditions.ts';
+import { findBackupProblem } from '../backup/conditions.ts';
 import { conflictOf, explainConflict } from '../backup/history-conflict.ts';
 import type { DataLoss } from '../members/lost-volumes.ts';
 import { isServing, podProblem } from '../members/pods.ts';
@@ -19,21 +18,22 @@ export interface Stops {
 
 /** Returns the first check that fails before a restore in place, a demotion or a promotion, preferring one that needs a user. */
 export function failedPreflight(operation: BookOperation, model: Model, stops: Stops): PreflightCheck | undefined {
-  const { book, pods, throttled } = model;
+  const { book, pods, isRolledOut, leader, report, throttled } = model;
   const { rejection, fence, loss } = stops;
   const doubt = fence?.kind === 'FenceMissing' ? fence : lostHistory(model);
   const isUndo = operation === 'restore' && doubt !== undefined;
   // A request from before the fence expired must not undo the promotion.
   if (isUndo && bookRequests.read(book).restore?.force !== true)
     return { name: 'The undo of the promotion is confirmed', problem: doubt.message, needsUser: true };
+  const isPublishing = isRolledOut && leader !== undefined && report?.publication?.state === 'ok';
   const checks = preflight(operation, {
     book,
     // A demotion and an undo are the ways out of a fence, and then the state of the data decides what can be checked.
     stop: operation === 'demote' || isUndo ? (loss ?? fence ?? doubt) : (fence ?? loss),
     specProblem: rejection?.message,
     storageClassProblem: missingClass(model)?.message,
-    backupProblem: problemOf(backedUp(model, false)),
-    publishProblem: problemOf(throttled.published),
+    backupProblem: findBackupProblem(model, false)?.message,
+    publishProblem: isPublishing ? undefined : throttled.published?.message,
     readyReplicas: pods.filter(isServing).length,
     podProblem: podProblem(model)?.message,
   });
@@ -45,8 +45,4 @@ function lostHistory(model: Model): BookStop | undefined {
   const conflict = conflictOf(model);
   if (conflict?.type !== 'HistoryLost') return undefined;
   return { kind: conflict.type, message: explainConflict(model, conflict).message };
-}
-
-function problemOf(condition: ConditionInput | undefined): string | undefined {
-  return condition?.status === 'True' ? undefined : condition?.message;
 }

@@ -25,14 +25,11 @@ export function symbolsRejection(book: EffectiveBook): Rejection | undefined {
   return undefined;
 }
 
-/**
- * Returns `status.symbols`. `isRunning` is true if all members run the spec. A symbol that a member refuses is left out,
- * so that the API server accepts the correction.
- */
-export function symbolsInEffect(observed: Effective, isRunning: boolean): SymbolsStatus | undefined {
+/** Returns `status.symbols`. It omits a symbol that a member refuses, so that the API server accepts the correction. */
+export function symbolsInEffect(observed: Effective, runsSpec: boolean): SymbolsStatus | undefined {
   const { book } = observed;
   const refused = refusedSymbols(observed);
-  const running = isRunning && !isCommitted(book.transition) ? book.spec.symbols : [];
+  const running = runsSpec && !isCommitted(book.transition) ? book.spec.symbols : [];
   const symbols = withFormerSymbols(book, running, recordedSymbols(book)).filter(({ name }) => !refused.includes(name));
   if (symbols.length === 0) return undefined;
   return {

@@ -42,10 +42,7 @@ export function emptyClaim(metadata: ObjectMeta, storage: string, storageClassNa
   return { apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata, spec };
 }
 
-/**
- * Returns the size of the smallest volume, or its request if the driver rounded that up. A volume whose expansion has not
- * completed counts with its earlier size.
- */
+/** Returns the smallest request or capacity, so that neither rounding nor an unfinished expansion counts. */
 export function smallestSize(claims: readonly PersistentVolumeClaim[]): string | undefined {
   return claims
     .filter((claim) => !isNeverBound(claim))

@@ -29,10 +29,7 @@ const MIN_READY_MS = 10_000;
 const WAIT_FOR_MEMBERS_MS = 5_000;
 const WAIT_FOR_CLASS_MS = 30_000;
 
-/**
- * Returns the deletions that let the volumes follow the spec without discarding data: outdated claims that never had a
- * volume together with their pods, or else one pod whose filesystem waits for a restart.
- */
+/** Deletes outdated claims that never had a volume, or else restarts one pod whose filesystem waits for a resize. */
 export function volumeRepairs(model: Model, statefulSet: StatefulSet): PlannedDelete[] {
   const { book, pods } = model;
   const replacements = outdatedUnboundClaims(model, statefulSet).flatMap((claim) => {

@@ -6,7 +6,7 @@ import { backup, bookWith, claimOf, effectiveWith, leaseWith } from '../testing/
 import type { Transition } from '../transition/transition.ts';
 import { encodeTransition } from '../transition/transition.ts';
 import { restoreCheckOf } from '../transition/trial-restore.ts';
-import { advanceTransition } from './step.ts';
+import { advanceTransition } from './advance-transition.ts';
 
 const NOW_MS = Date.UTC(2026, 0, 2, 3, 4, 5);
 const ID = '20260102-030405';

@@ -1,19 +1,20 @@
-import { type OrderBook, objectStoreUrl, standbyCheck } from '@sluice/api';
-import { backupReport, bookRequests, currentHistory, MAX_TIMELINE } from '@sluice/contract';
+import { type OrderBook, objectStoreUrl } from '@sluice/api';
+import { currentHistory, MAX_TIMELINE } from '@sluice/contract';
 import { rfc3339 } from '@sluice/runtime';
 import { firstResult } from '../../framework/checks.ts';
-import { conflictOf } from '../backup/history-conflict.ts';
+import { conflictOf, currentChoice } from '../backup/history-conflict.ts';
 import { readReport } from '../members/leader-report.ts';
 import type { Effective } from '../observed.ts';
-import { type Circumstances, ENDED, halt, proceed, type TransitionProgress } from './progress.ts';
-import { readRequest, readRestore } from './request-annotations.ts';
-import type { Attempt, Transition } from './transition.ts';
+import { type Circumstances, ENDED, halt, proceed, type TransitionProgress } from '../transition/progress.ts';
+import type { Attempt, Transition } from '../transition/transition.ts';
+import { refuseDemotion } from './demotion.ts';
+import { readRequest, readRestore } from './parse-annotations.ts';
 
 /** Why a valid request does not start a transition. The first that applies is reported. */
-const refusals = [hasNeverServed, hasNoOwnHistory, failedDemotionCheck];
+const refusals = [hasNeverServed, hasNoOwnHistory, refuseDemotion];
 
 /** Starts the transition that the annotations request, if any. */
-export function beginTransition(observed: Effective, circumstances: Circumstances, nowMs: number): TransitionProgress {
+export function startTransition(observed: Effective, circumstances: Circumstances, nowMs: number): TransitionProgress {
   const { book } = observed;
   const request = readRequest(book);
   if (request === undefined) return ENDED;
@@ -30,10 +31,13 @@ export function beginTransition(observed: Effective, circumstances: Circumstance
 }
 
 /**
- * Replaces the data of an order book that has accepted no command. From an object store it continues as a standby, whose
+ * Continues the earlier history that a user has chosen. From an object store the order book does so as a standby, whose
  * promotion fences the earlier writer. No other cluster can write to a volume, so a restore is enough there.
  */
-export function adoptHistory(book: OrderBook, folder: string, nowMs: number): TransitionProgress {
+export function adoptHistory(observed: Effective, nowMs: number): TransitionProgress | undefined {
+  const { book } = observed;
+  const { action, folder } = currentChoice(observed) ?? {};
+  if (folder === undefined || action === 'new') return undefined;
   const type = objectStoreUrl(book.spec.backup?.target) === undefined ? 'Restore' : 'Demotion';
   const transition = { ...newAttempt(book, nowMs), type, step: 'DeletingVolumes', source: { folder } } as const;
   return proceed(transition, `Continuing the history ${folder}.`);
@@ -57,17 +61,4 @@ function hasNoOwnHistory(observed: Effective): TransitionProgress | undefined {
   if (conflictOf(observed)?.type !== 'EarlierHistory') return undefined;
   const message = 'The order book has no history of its own yet. Remove the annotation, and see the Ready condition.';
   return halt(undefined, 'InvalidRequest', message);
-}
-
-function failedDemotionCheck({ book, backup }: Effective, { failedCheck }: Circumstances, { type }: Transition) {
-  if (type !== 'Demotion') return undefined;
-  const failed = failedCheck('demote');
-  if (failed?.needsUser === true) return halt(undefined, 'DemotionRefused', `Nothing was paused. ${failed.problem}`);
-  const noStandby = standbyCheck(book, backupReport.read(backup.lease))?.problem;
-  if (noStandby !== undefined) {
-    const withdrawal = `The demotion starts once a standby is found. To cancel it, remove the annotation ${bookRequests.keyOf('demote')}.`;
-    return halt(undefined, 'DemotionRefused', `Nothing was paused. ${noStandby}\n${withdrawal}`);
-  }
-  if (failed === undefined) return undefined;
-  return { ...halt(undefined, 'DemotionWaits', `Nothing was paused. ${failed.problem}`), isAboutToStart: true };
 }

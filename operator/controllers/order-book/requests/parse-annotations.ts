@@ -1,11 +1,13 @@
 import { type OrderBook, objectStoreUrl } from '@sluice/api';
-import { bookRequests, currentHistory, historyOf, isHistoryFolder, type RestoreRequest } from '@sluice/contract';
+import { bookRequests, currentHistory, historyOf, isHistoryFolder } from '@sluice/contract';
 import type { Explanation } from '../../framework/checks.ts';
 import { claimOrdinal } from '../spec/names.ts';
-import type { Source } from './transition.ts';
+import type { Source } from '../transition/transition.ts';
 
-export type Restore = { readonly type: 'Restore'; readonly source: Source } & Pick<RestoreRequest, 'dryRun' | 'force'>;
-export type TransitionRequest = Restore | { readonly type: 'Demotion' } | ({ readonly type: 'Refused' } & Explanation);
+type TransitionRequest =
+  | { readonly type: 'Restore'; readonly source: Source }
+  | { readonly type: 'Demotion' }
+  | ({ readonly type: 'Refused' } & Explanation);
 
 /** Returns the one request that counts: a valid one before a refused one, and a restore before a demotion. */
 export function readRequest(book: OrderBook): TransitionRequest | undefined {
@@ -26,7 +28,7 @@ export function timelineOf({ metadata: { uid = '' } }: OrderBook, history: strin
 export function readRestore(book: OrderBook): TransitionRequest | undefined {
   if (!bookRequests.has(book, 'restore')) return undefined;
   const { name, namespace } = book.metadata;
-  const { replaces, uid = replaces, dryRun, force, ...target } = bookRequests.read(book).restore ?? {};
+  const { replaces, uid = replaces, dryRun: _dryRun, force: _force, ...target } = bookRequests.read(book).restore ?? {};
   const folder = `${namespace}/${name}/${uid}`;
   if (replaces === undefined || !isHistoryFolder(folder)) {
     const example = `{"replaces":"${currentHistory(book)}","toSequence":"120"}`;
@@ -40,7 +42,7 @@ export function readRestore(book: OrderBook): TransitionRequest | undefined {
     const message = `A restore in place deletes the members' volumes, and ${backupClaim} also holds the backups. Restore to a new order book instead.`;
     return invalid(message);
   }
-  return { type: 'Restore', source: { folder, ...target }, ...(dryRun && { dryRun }), ...(force && { force }) };
+  return { type: 'Restore', source: { folder, ...target } };
 }
 
 export function readDemotion(book: OrderBook): TransitionRequest | undefined {
