@@ -45,7 +45,7 @@ export function memberPodTemplate(observed: Effective, workload: Workload): PodT
     // The digest makes a configuration change replace the pods.
     [CONFIG_ANNOTATION]: settingsDigest(book),
     ...roleAnnotation(workload.restorePlace),
-    ...previousReleaseAnnotations(book, statefulSet),
+    ...previousReleaseAnnotations(book, statefulSet, workload.image),
     ...settingsAnnotations(book.spec.pod, platform),
     ...evictableVolumes(spec),
   };
@@ -79,11 +79,7 @@ function podSpec(observed: Effective, { image, restorePlace: place, mayShareNode
   };
 }
 
-function bookContainer(
-  book: OrderBook,
-  image: string,
-  secretMounts: NonNullable<Container['volumeMounts']>,
-): Container {
+function bookContainer(book: OrderBook, image: string, secretMounts: Container['volumeMounts'] = []): Container {
   const configMount = { name: 'config', mountPath: CONFIG_FOLDER, readOnly: true };
   const ports = [tcpPort('http', SERVICE_PORT), tcpPort('metrics', METRICS_PORT)];
   if (book.spec.binary !== undefined) ports.push(tcpPort('binary', BINARY_PORT));

@@ -25,7 +25,7 @@ export function membersDomain({ metadata: { name, namespace = '' } }: OrderBook)
 
 /** The sidecar uses the order book's image, so both always run the same version. */
 export function raftSidecar({ book, statefulSet }: Observed, image: string): Container {
-  const resources = sidecarResources(book, statefulSet);
+  const resources = sidecarResources(book, statefulSet, image);
   const limitMib = (quantityBytes(resources.limits.memory ?? '') ?? 0) / MEBIBYTE;
   const memoryVariable = { name: 'GOMEMLIMIT', value: `${Math.floor(limitMib * GO_MEMORY_SHARE)}MiB` };
   const flags = {

@@ -42,3 +42,8 @@ test.each([
 test('a terminating member, which Kubernetes does not count as updated, is not a rollout', () => {
   expect(assess(returningToFirst(['first', 'first', 'first'], 2), 0).isRollingOut).toBe(false);
 });
+
+test('a rollback to the previous release has the pod template of a new book of that release', () => {
+  const upgraded = createdSet(observedWith(bookWith({ replicas: 3, version: '1.1.0' })));
+  expect(createdSet(observedWith(book, { statefulSet: upgraded })).spec?.template).toEqual(set.spec?.template);
+});

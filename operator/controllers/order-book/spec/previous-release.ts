@@ -1,6 +1,7 @@
 import { isPreviousRelease, type OrderBook } from '@sluice/api';
 import type { StatefulSet } from '@sluice/runtime';
 import type { PodSpec } from '../../children/pod-settings.ts';
+import { requestedImage } from '../../children/workload-container.ts';
 
 // How the pod template of the previous release differs. A template changes only together with its image, so a book keeps
 // these differences until it is upgraded.
@@ -18,18 +19,19 @@ export function hasRaftSidecar(pod: { readonly spec?: PodSpec } | undefined): bo
   return pod?.spec?.initContainers?.some(({ name }) => name === RAFT_SIDECAR) === true;
 }
 
-/** Whether the Raft sidecar requests all of `spec.cpu` instead of a share. */
-export function hasFullSidecarCpu(book: OrderBook, live: StatefulSet | undefined): boolean {
+/** Whether the Raft sidecar requests all of `spec.cpu` instead of a share. A rollback does not bring that back. */
+export function hasFullSidecarCpu(book: OrderBook, live: StatefulSet | undefined, image: string | undefined): boolean {
   const hasShare = live?.spec?.template.metadata?.annotations?.[CPU_SHARE_ANNOTATION] !== undefined;
-  return runsPreviousRelease(book) && hasRaftSidecar(live?.spec?.template) && !hasShare;
+  const keepsImage = runsPreviousRelease(book) && requestedImage(live) === image;
+  return keepsImage && hasRaftSidecar(live?.spec?.template) && !hasShare;
 }
 
-export function previousReleaseAnnotations(book: OrderBook, live: StatefulSet | undefined): Record<string, string> {
+export function previousReleaseAnnotations(book: OrderBook, live: StatefulSet | undefined, image: string) {
   if (!runsPreviousRelease(book)) return {};
   const { balances, apiKeys, publicMarketData } = book.spec;
   const hasTradingAccounts = balances !== undefined || apiKeys !== undefined || publicMarketData === true;
   return {
     ...(hasTradingAccounts && { [TRADING_ANNOTATION]: 'true' }),
-    ...(!hasFullSidecarCpu(book, live) && { [CPU_SHARE_ANNOTATION]: 'true' }),
+    ...(!hasFullSidecarCpu(book, live, image) && { [CPU_SHARE_ANNOTATION]: 'true' }),
   };
 }

@@ -27,9 +27,9 @@ export function bookResources(book: OrderBook): ContainerResources {
   return containerResources(defaults, pod?.resources);
 }
 
-export function sidecarResources(book: OrderBook, live: StatefulSet | undefined): ContainerResources {
+export function sidecarResources(book: OrderBook, live: StatefulSet | undefined, image?: string): ContainerResources {
   const { cpu: bookCpu = DEFAULT_CPU, pod } = book.spec;
-  const cpu = hasFullSidecarCpu(book, live) ? bookCpu : sidecarCpu(bookCpu);
+  const cpu = hasFullSidecarCpu(book, live, image) ? bookCpu : sidecarCpu(bookCpu);
   return containerResources({ requests: { cpu, memory: '64Mi' }, limits: { memory: '512Mi' } }, pod?.sidecarResources);
 }
 
