@@ -187,7 +187,8 @@ function hasBackups(site: Site): boolean {
 function hasNoData(site: Site): boolean {
   const { phase } = site.book?.status ?? {};
   const isEmpty = [...site.kubelet.volumes.values()].every(({ length, restored }) => length === 0 && !restored);
-  return phase === undefined || (isEmpty && phase !== 'Promoting' && site.book?.status?.backup === undefined);
+  const isAboutToHaveData = phase === 'Promoting' && site.condition('Ready')?.reason !== 'StandbyFails';
+  return phase === undefined || (isEmpty && !isAboutToHaveData && site.book?.status?.backup === undefined);
 }
 
 async function correctSpec(user: User, site: Site, { input: message }: RegExpExecArray): Promise<void> {
