@@ -112,7 +112,7 @@ test('an app starts behind its Services, can be scaled, and causes no writes whe
   const path = `/apis/sluice.dev/v1alpha1/namespaces/${namespace}/appdeployments/shop/scale`;
   const scale = await client.raw('GET', path);
   expect(scale).toMatchObject({
-    status: { replicas: 3, selector: 'sluice.dev/app-deployment=shop' },
+    status: { replicas: 3, selector: 'sluice.dev/app-deployment=shop,!sluice.dev/extra-pod,!sluice.dev/gate-of' },
   });
   await client.mergePatch(AppDeployment, key(), { spec: { replicas: 4 } }, { subresource: 'scale' });
   await reaches('four pods', ({ status }) => status?.readyReplicas === 4);

@@ -28,8 +28,8 @@ export function allocate(observed: Observed, model: Model, nowMs: number): Alloc
   }
   const traffic = trafficOf(observed, model, route, sizes);
   // The pods that a scale-down has yet to remove are not extra. Without them, the load would look lower than it is.
-  const requested = model.all.filter(({ revision }) => !surging.includes(revision)).map((one) => one.requested);
-  const measured = measuredPodsOf(observed, traffic, Math.max(model.limits.desired, ...requested), nowMs);
+  const live = model.all.filter(({ revision }) => !surging.includes(revision)).map((one) => one.live);
+  const measured = measuredPodsOf(observed, traffic, Math.max(model.limits.desired, ...live), nowMs);
   return { sizes, traffic, measured };
 }
 

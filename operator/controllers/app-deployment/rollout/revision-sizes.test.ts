@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { gate } from '../testing/gated.ts';
 import { running, settle } from '../testing/settled.ts';
 import type { SimulatedCluster } from '../testing/simulated-cluster.ts';
-import { canary, manual, rolling, rollOut, serving, wait } from '../testing/strategies.ts';
+import { blueGreen, canary, manual, rolling, rollOut, serving, wait } from '../testing/strategies.ts';
 import { expectReadyBackends, podShares, runFor } from '../testing/traffic-model.ts';
 
 /** Returns a cluster whose Gateway sends 80% of the requests to v2. */
@@ -66,4 +66,16 @@ test.each<[string, Parameters<SimulatedCluster['edit']>[0]]>([
   cluster.gatewayIsDown = false;
   runFor(cluster, 5);
   expect(cluster.ready()).toBe(4);
+});
+
+test.each([
+  ['a Gateway canary at 100%', canary(manual(100))],
+  ['a blue-green delay', blueGreen(true, 600)],
+])('if %s is paused and scaled up, the revision with the traffic gets all replicas', (_name, strategy) => {
+  const cluster = running({ strategy, expose: { host: 'shop.example.com', path: '/', gatewayName: 'public' } });
+  rollOut(cluster, 'v2');
+  wait(cluster, 10);
+  cluster.edit({ paused: true, replicas: 6 });
+  settle(cluster);
+  expect(serving(cluster)).toEqual({ v1: 3, v2: 6 });
 });

@@ -3,7 +3,7 @@ import type { Model } from '../assess.ts';
 import { podLimit } from '../gates/plan-gates.ts';
 import type { Observed } from '../observe.ts';
 import type { Revision } from '../revisions/revisions.ts';
-import { routedCanary } from '../traffic/observed-route.ts';
+import { routedCanary, routedWeight, selectedRevision } from '../traffic/observed-route.ts';
 import { nextSizes, sizesWhileSuspended } from './replica-counts.ts';
 import { restoringUntilMs } from './rollback.ts';
 import { isSplit, type Step, splitShares } from './steps.ts';
@@ -30,7 +30,7 @@ export function rollbackSizes({ app }: Observed, { all, stable, limits }: Model,
 }
 
 export function suspendedSizes(observed: Observed, model: Model): Sizes {
-  const { all, last, incumbent, limits, position, rollout } = model;
+  const { all, last, stable, incumbent, limits, position, rollout } = model;
   const existing = all.filter((one) => one.replicaSet !== undefined && podLimit(model, one) !== 0);
   const split = routedCanary(observed, model);
   if (split !== undefined) {
@@ -41,10 +41,21 @@ export function suspendedSizes(observed: Observed, model: Model): Sizes {
     const others = existing.filter((one) => one !== canary);
     return nextSizes(canary, others, { ...limits, ...wanted, stable: incumbent?.revision });
   }
+  const hasAllTraffic =
+    incumbent !== undefined &&
+    (routedWeight(observed, incumbent) === 100 || selectedRevision(observed) === incumbent.revision);
+  if (hasAllTraffic && stable !== undefined && stable !== incumbent) {
+    // The stable pods get no requests, so they do not count toward the replicas.
+    const wanted = { kept: Math.min(limits.desired, stable.requested), maxSurge: limits.desired };
+    const others = existing.filter((one) => one !== incumbent);
+    return nextSizes(incumbent, others, { ...limits, ...wanted, stable: stable.revision });
+  }
   // Scaling must not shift pods to a revision that was aborted or has not passed its steps.
   const { aborted, steps = 0, stepsDone = 0 } = position;
   const isBarred = last !== undefined && podLimit(model, last) !== undefined;
   const isUnapproved = aborted !== undefined || stepsDone < steps || rollout?.withoutPods === true || isBarred;
   const favored = isUnapproved || last === incumbent ? incumbent : undefined;
-  return sizesWhileSuspended(existing, last?.revision, limits, favored?.revision);
+  const sizes = sizesWhileSuspended(existing, last?.revision, limits, favored?.revision);
+  if (hasAllTraffic) sizes.set(incumbent.revision, Math.max(limits.desired, sizes.get(incumbent.revision) ?? 0));
+  return sizes;
 }

@@ -76,12 +76,13 @@ export class ReleaseJudge {
     const isMissingPods = cluster.ready() < replicas || cluster.draining().some((pod) => podShares(cluster).has(pod));
     if (replicas === 0 || isMissingPods || isScaling) return;
     const utilization = usage.idle + usage.load / replicas;
-    const atRest = (error: number) => recommend(Array(replicas).fill(utilization * error), target, replicas);
-    // Targets and utilizations are whole percentages.
-    const [least, most] = [atRest(0.95), atRest(1.05)];
+    const atRest = (percent: number) => recommend(Array(replicas).fill(percent), target, replicas);
+    // The target is rounded to a whole percentage, and the autoscaler truncates the utilization to one.
+    const least = atRest(utilization * 0.95 - 2);
+    const most = atRest(utilization * 1.05 + 1);
     const actual = recommendation(cluster, resource, usage);
     if (actual < least || actual > most)
-      throw new Error(`${resource} asks for ${actual} replicas, and for ${atRest(1)} without a rollout`);
+      throw new Error(`${resource} asks for ${actual} replicas, and for ${atRest(utilization)} without a rollout`);
   }
 
   private checkVersions(): void {

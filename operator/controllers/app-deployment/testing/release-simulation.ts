@@ -137,7 +137,7 @@ export class ReleaseSimulation {
       // Admitting pods makes them ready, which triggers another reconcile.
       if (cluster.reconcile().after.some(({ kind }) => kind === 'AdmitClients')) cluster.reconcile();
       judge.check();
-      expectReadyBackends(cluster);
+      if (cluster.app.spec.replicas > 0) expectReadyBackends(cluster);
       this.autoscale();
       cluster.replicaSetController();
       judge.checkRequests();
