@@ -1962,6 +1962,10 @@ spec:
                     - InWindow
                     - Never
                     - Fleet
+                paused:
+                  type: boolean
+                  description: "Pauses the rollout at its current state: healthy pods and volumes are not replaced. Failed pods are still
+                    replaced."
                 bootstrap:
                   type: object
                   description: Source of the initial data of a new order book. Can be set only at creation, and corrected only until the
@@ -2309,6 +2313,10 @@ spec:
                           message: "standby may not be combined with toSequence or toTime: a standby follows the latest backups"
                         - rule: "!(has(self.toSequence) && has(self.toTime))"
                           message: may have at most one of toSequence and toTime
+                suspend:
+                  type: boolean
+                  description: Keeps the order book hibernated, also before its first start. Ready is then True, as for a resource that is
+                    scaled to zero.
                 hibernation:
                   type: object
                   description: Hibernation stops the pods of an idle order book and keeps its volumes. To resume, set the sluice.dev/wake

@@ -145,6 +145,10 @@ spec:
                     - InWindow
                     - Never
                     - Fleet
+                paused:
+                  type: boolean
+                  description: "Pauses the rollout at its current state: healthy pods and volumes are not replaced. Failed pods are still
+                    replaced."
                 store:
                   type: object
                   description: Data store of the ledger, the durable record of reserved numbers. Changing it migrates the ledger without

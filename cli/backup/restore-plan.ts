@@ -29,7 +29,7 @@ const RFC_3339 = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d:\d\d)$/;
  */
 export function planRestore(source: OrderBook, name: string, target: RecoveryTarget): RestorePlan {
   const { name: orderBookName, namespace = '' } = source.metadata;
-  const { publish, history, service, expose, backup, ...shared } = source.spec;
+  const { publish, history, service, expose, backup, paused: _, suspend: __, ...shared } = source.spec;
   if (name === orderBookName) throw new UsageError(`to restore ${name} in place, use --in-place instead of a new name`);
   const point = recoveryPoint(source, target);
   const backedUp = currentCondition(source, 'BackedUp');

@@ -52,7 +52,9 @@ export async function hibernate(session: Session, reference: string, { timeout }
 const neverReady: readonly string[] = ['Standby', 'Demoted'];
 
 export async function wake(session: Session, reference: string, { timeout }: Flags): Promise<void> {
-  const key = keyOf(await getNamed(session, OrderBook, reference));
+  const sleeping = await getNamed(session, OrderBook, reference);
+  const key = keyOf(sleeping);
+  if (sleeping.spec.suspend === true) throw new Error(`OrderBook ${key.name} is suspended. Remove spec.suspend`);
   const annotations = bookRequests.patch({ hibernate: undefined, wakeAtMs: session.clock.now() });
   await session.client.mergePatch(OrderBook, key, { metadata: { annotations } });
   const { status } = await waitFor<OrderBook>(

@@ -14,6 +14,7 @@ import { followRollout } from './follow.ts';
 import { historyOf, historyTable, rolloutsTable } from './history.ts';
 import { rolloutTree } from './rollout-tree.ts';
 import { requireUnshared } from './shared-config.ts';
+import { changeStatefulRollout } from './stateful-resources.ts';
 import { planUndo } from './undo-plan.ts';
 
 interface ChangeFlags {
@@ -71,7 +72,9 @@ const changes: Readonly<Record<string, Change>> = {
 };
 
 export function addRolloutCommands(plugin: Plugin): void {
-  const rollout = plugin.program.command('rollout').description('Manage the rollout of an AppDeployment.');
+  const rollout = plugin.program
+    .command('rollout')
+    .description('Manage the rollout of an AppDeployment. pause, resume and restart also take ob/NAME and seqc/NAME.');
   defineStatus(plugin, rollout.command('status <app>'));
   defineHistory(plugin, rollout.command('history <app>'));
   for (const [name, change] of Object.entries(changes)) defineChange(plugin, rollout.command(`${name} <app>`), change);
@@ -127,6 +130,7 @@ function defineChange({ action }: Plugin, command: Command, change: Change): voi
     )
     .action(
       action(async (session, argument: string, flags: ChangeFlags) => {
+        if (await changeStatefulRollout(session, command.name(), argument)) return;
         const key = { namespace: session.namespace, name: nameOf(AppDeployment, argument) };
         const message = await executeCommand(session, key, (app) => plan(app, session, flags), { needsStatus });
         session.print(`${key.name}: ${message}`);

@@ -168,7 +168,7 @@ async function restoreBook(source: Tenant, original: OrderBook, backups: Volume 
  * Returns a counter that stops like one from a cluster backup, until it is advanced. A moved one keeps the ledger in its
  * external store. A clone does not learn the key of that ledger.
  */
-export function temporaryCounter(source: SequenceCounter, namespace: string, purpose: Purpose): SequenceCounter {
+function temporaryCounter(source: SequenceCounter, namespace: string, purpose: Purpose): SequenceCounter {
   const { apiVersion, kind, metadata, spec, status } = source;
   const inherited: string[] =
     purpose === 'move' ? [originKeys.storeKey, originKeys.store, originKeys.fixedSettings] : [];

@@ -35,6 +35,10 @@ spec:
     maxPending: 10000
   # CPU request of the order-book container, 10m to 64. Defaults to 100m. Its Raft sidecar requests a fifth of that, but at least 50m or all of a smaller value. The requests in spec.pod take precedence.
   cpu: 100m
+  # Pauses the rollout at its current state: healthy pods and volumes are not replaced. Failed pods are still replaced.
+  paused: false
+  # Keeps the order book hibernated, also before its first start. Ready is then True, as for a resource that is scaled to zero.
+  suspend: false
   # Per-account overrides of the order, rate and risk limits, and of the fees. At most 1000.
   accounts:
     - name: alice

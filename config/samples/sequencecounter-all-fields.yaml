@@ -27,6 +27,8 @@ spec:
   leaseDurationSeconds: 3
   # With Strict or Unique ordering, how long the pods can keep issuing numbers during an outage of the store or the API server, 0 to 86400 seconds. Pods reserve enough numbers for this period at the current request rate.
   outageBudgetSeconds: 600
+  # Pauses the rollout at its current state: healthy pods and volumes are not replaced. Failed pods are still replaced.
+  paused: false
   # Client authentication. Set exactly one of jwt and allowAnonymous. Required for new resources.
   auth:
     allowAnonymous: true

@@ -287,6 +287,8 @@ export const conditionReasons: readonly ConditionReasons[] = [
       ['AllReplicasReady', 'True', 'All replicas issue numbers.', 'ok'],
       ['ScaledToZero', 'True', '`spec.replicas` is 0.', 'ok'],
       ['Progressing', 'False', 'Some replicas are not ready, or run an earlier spec.', 'unavailable'],
+      ['Paused', 'False', 'All replicas are ready, but `spec.paused` keeps some on an earlier spec.', 'info'],
+      ['Paused', 'False', 'All replicas are ready, but `spec.paused` keeps some on an earlier spec.', 'info'],
       [
         'LedgerPending',
         'False',
@@ -346,9 +348,11 @@ export const conditionReasons: readonly ConditionReasons[] = [
     reasons: [
       ['LeaderServes', 'True', 'All members are ready, and the leader accepts orders.', 'ok'],
       ['Progressing', 'False', 'Some members are not ready, run an earlier spec, or do not vote yet.', 'unavailable'],
+      ['Paused', 'False', 'All members are ready, but `spec.paused` keeps some on an earlier spec.', 'info'],
       ['NoLeader', 'False', 'No ready member has reported that it leads.', 'unavailable'],
       ['NotExposed', 'False', 'The leader accepts orders, but the `Exposed` condition is not `True`.', 'unavailable'],
       ['Hibernated', 'False', 'The pods are stopped because the order book is idle.', 'info'],
+      ['Suspended', 'True', 'The pods are stopped by `spec.suspend`.', 'ok'],
       ['VolumeFull', 'False', 'The leader rejects orders, because its volume is full.', 'warning'],
       ['MemberFails', 'False', 'A container exited with the error in the message.', 'warning'],
       ['MemberWaits', 'False', 'A container cannot start.', 'warning'],
@@ -503,7 +507,7 @@ export const conditionReasons: readonly ConditionReasons[] = [
     reasons: [
       ['InUse', 'False', 'The pods are running.', 'ok'],
       ['Idle', 'True', 'The pods are stopped because no command arrived for `afterIdleSeconds`.', 'info'],
-      ['Requested', 'True', 'The pods are stopped by `kubectl sluice book hibernate`.', 'info'],
+      ['Requested', 'True', 'The pods are stopped by `kubectl sluice book hibernate` or `spec.suspend`.', 'info'],
     ],
   },
   {

@@ -1,6 +1,6 @@
 import { backup } from './order-book-backup.ts';
 import { bootstrap } from './order-book-recovery.ts';
-import { integer, object, optional, textLike } from './schema.ts';
+import { flag, integer, object, optional, textLike } from './schema.ts';
 import { upgradeFields } from './upgrade-policy.ts';
 
 // The managed-database fields of an OrderBook: topology spread, backup and recovery, upgrades and hibernation.
@@ -22,6 +22,11 @@ export const managedDatabaseFields = {
   backup: optional(backup),
   ...upgradeFields,
   bootstrap: optional(bootstrap),
+  suspend: optional(
+    flag(
+      'Keeps the order book hibernated, also before its first start. Ready is then True, as for a resource that is scaled to zero.',
+    ),
+  ),
   hibernation: optional(
     object(
       'Hibernation stops the pods of an idle order book and keeps its volumes. To resume, set the sluice.dev/wake annotation to the current time in RFC 3339 format.',

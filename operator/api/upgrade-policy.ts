@@ -1,4 +1,16 @@
-import { choice, integer, listOf, object, optional, type Rule, type Static, text, textLike, time } from './schema.ts';
+import {
+  choice,
+  flag,
+  integer,
+  listOf,
+  object,
+  optional,
+  type Rule,
+  type Static,
+  text,
+  textLike,
+  time,
+} from './schema.ts';
 
 // The fields with which an OrderBook or a SequenceCounter opts in to automatic upgrades.
 
@@ -47,6 +59,11 @@ export const upgradeFields = {
     choice(
       'When to upgrade to a newer version of the release channel: immediately, during a maintenance window, never, or when a FleetUpgrade selects this resource and a maintenance window is open (Fleet). Defaults to InWindow if spec.maintenance is set, and to Immediately otherwise. Requires spec.channel.',
       ['Immediately', 'InWindow', 'Never', 'Fleet'],
+    ),
+  ),
+  paused: optional(
+    flag(
+      'Pauses the rollout at its current state: healthy pods and volumes are not replaced. Failed pods are still replaced.',
     ),
   ),
 };

@@ -13,9 +13,3 @@ spec:
     book:
       symbols: [{ name: BTC-EUR, tickSize: "0.01", lotSize: "0.0001" }]
     suspended: false
-  # Without this, Flux waits for the hibernated order book of a suspended tenant to become Ready, and the upgrade fails.
-  healthCheckExprs:
-    - apiVersion: sluice.dev/v1alpha1
-      kind: OrderBook
-      failed: status.conditions.exists(c, c.type == 'Stalled' && c.status == 'True')
-      current: status.conditions.exists(c, c.type == 'Ready' && (c.status == 'True' || c.reason in ['Hibernated', 'Standby']))

@@ -21,7 +21,7 @@
     {{- /* A counter or an order book without a channel runs the version in its spec. */}}
     {{- if or $spec.image $spec.channel }}{{ $_ := set $spec "upgrade" "Never" }}{{ end }}
   {{- end }}
-  {{- if and $.Values.suspended (ne $name "book") }}{{ $_ := set $spec "replicas" 0 }}{{ end }}
+  {{- if $.Values.suspended }}{{ include "tenant.merge" (list $spec (ternary (dict "suspend" true) (dict "replicas" 0) (eq $name "book"))) }}{{ end }}
   {{- /* A gate cannot run during a suspension, so a new version waits for its end. */}}
   {{- if and $.Values.suspended $spec.gates (not $spec.upgrade) }}{{ $_ := set $spec "upgrade" "Never" }}{{ end }}
   {{- $_ := set $resources $name (dict "kind" $own.kind "spec" $spec) }}

@@ -16,10 +16,6 @@ kind: {{ $resource.kind }}
 metadata:
   name: {{ quote $name }}
   {{- include "tenant.metadata" $ | nindent 2 }}
-  {{- if and $.Values.suspended (eq $name "book") }}
-  annotations:
-    sluice.dev/hibernate: "true"
-  {{- end }}
 spec:
   {{- toYaml $resource.spec | nindent 2 }}
 {{- end }}

@@ -42,7 +42,7 @@ export const adviceByReason: ReadonlyMap<string, Advice> = new Map(
     Draining: follow,
     GateRunning: follow,
     StepInProgress: advice('Wait for the step, or promote the rollout.', 'kubectl sluice rollout promote $name'),
-    Paused: advice('Resume the rollout when you are ready.', 'kubectl sluice rollout resume $name'),
+    Paused: advice('Resume the rollout when you are ready.', 'kubectl sluice rollout resume $resource'),
     RolloutAborted: advice('Apply a corrected version, or restore the spec of the stable revision.', UNDO),
     ProgressDeadlineExceeded: advice('Fix the new pods, or roll back.', UNDO),
     Deleting: advice('Wait for the pods to drain.'),

@@ -302,8 +302,7 @@ describe('on an API server', { timeout: 600_000 }, () => {
     // The autoscaler owns spec.replicas after it has scaled.
     await kubectl('scale', 'appd/app', '-n', 'tenant-acme', '--replicas=3');
     await installTenant('acme', { suspended: true });
-    await untilPods('acme', 2);
-    expect(await get('acme', 'ob/book', '.metadata.annotations.sluice\\.dev/hibernate')).toBe('true');
+    await untilPods('acme', 0);
     expect(await allowed('acme-admins', [...reads, ...writes])).toEqual(reads);
     await installTenant('acme');
     await untilPods('acme', 6);
@@ -315,6 +314,26 @@ describe('on an API server', { timeout: 600_000 }, () => {
       expect.arrayContaining(['book-backups', 'data-book-0', 'counter-ledger', 'tenant', 'tenant-default-deny']),
     );
     expect(await allowed('acme-admins', reads)).toEqual([]);
+  });
+
+  test('helm --wait installs a suspended tenant, whose gates run when it resumes', { tags: LONG_TAG }, async () => {
+    const { helm: runHelm, get, waitFor, createWorkloads, reconciled } = await platform();
+    // The API server rejects owner references to a new CRD for some seconds, which Helm would report as a failure.
+    await createWorkloads();
+    await reconciled();
+    const gates = [{ name: 'migrate', before: 'Pods', job: { command: ['migrate'] } }];
+    const install = (suspended: boolean, ...flags: string[]) =>
+      runHelm(
+        ...installTenantArguments('acme', { suspended, apps: { api: { ...api, spec: { gates } } } }),
+        ...examples('valkey'),
+        ...flags,
+      );
+    for (const _ of ['install', 'upgrade']) await install(true, '--wait', '--timeout=60s');
+    expect(await get('acme', 'pods,jobs', '.items[*].metadata.name')).toBe('');
+    await install(false);
+    await waitFor(() => get('acme', 'jobs', '.items[*].kind'), 'Job');
+    await waitFor(() => get('acme', 'pods/book-0', '.kind'), 'Pod');
+    expect(await get('acme', 'pvc/book-backups', '.kind')).toBe('PersistentVolumeClaim');
   });
 
   test('a tenant cannot be installed again while its applications are being deleted', { tags: LONG_TAG }, async () => {

@@ -132,6 +132,8 @@ export const samples: readonly Sample[] = [
         maxPending: 10_000,
       },
       cpu: '100m',
+      paused: false,
+      suspend: false,
       accounts: [
         { name: 'alice', maxOrders: 100, ordersPerSecond: 50, risk: [{ symbol: 'BTC-EUR', maxQuantity: '1' }] },
       ],
@@ -213,6 +215,7 @@ export const samples: readonly Sample[] = [
       ],
       leaseDurationSeconds: 3,
       outageBudgetSeconds: 600,
+      paused: false,
       auth: { allowAnonymous: true },
     },
   }),

@@ -143,6 +143,7 @@ const service = { type: 'LoadBalancer', annotations: metadata.annotations };
 
 const upgradePolicy = {
   channel: 'stable',
+  paused: true,
   maintenance: {
     windows: Array.from({ length: 14 }, () => ({
       days: ['Sat', 'Sun'],
@@ -293,6 +294,7 @@ export const maximalOrderBook = {
       toSequence: '18446744073709551615',
     },
   },
+  suspend: true,
   hibernation: { afterIdleSeconds: 31_536_000 },
   pod: { ...pod, sidecarResources: resources },
   serviceAccount: metadata,

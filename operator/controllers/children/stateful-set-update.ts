@@ -5,6 +5,12 @@ import { controllerOf, type Pod, type StatefulSet } from '@sluice/runtime';
 /** Label in which the StatefulSet controller records the template revision of a pod. */
 const REVISION_LABEL = 'controller-revision-hash';
 
+/** Explains `Ready=False` while `spec.paused` keeps outdated pods. `reference` is such as `ob/spot`. */
+export function explainPause(reference: string, namespace = '') {
+  const resume = `kubectl sluice rollout resume ${reference} -n ${namespace}`;
+  return { reason: 'Paused', message: `The rollout is paused, so some pods run an earlier spec. Run: ${resume}` };
+}
+
 /**
  * Returns the StatefulSet's pods of earlier template revisions, or none if it has not yet reported its latest revision.
  */

@@ -43,7 +43,7 @@ export function memberStateOf(resource: FleetMember, target: FleetUpgradeSpec): 
   if (isApp(resource)) return appStateOf(resource, target);
   const { selectedVersion = '', version } = resource.status ?? {};
   return {
-    ineligibility: ineligibilityOf(resource),
+    ineligibility: ineligibilityOf(resource, target.version),
     selectedVersion,
     hasSelected: selectedVersion === target.version,
     isRolledOut: version === selectedVersion,
@@ -53,10 +53,11 @@ export function memberStateOf(resource: FleetMember, target: FleetUpgradeSpec): 
   };
 }
 
-function ineligibilityOf({ spec, status }: Upgradable): SkipReason | undefined {
+function ineligibilityOf({ spec, status }: Upgradable, version: string): SkipReason | undefined {
   if (spec.channel === undefined || spec.upgrade === 'Never') return 'Pinned';
   if (spec.upgrade !== 'Fleet') return 'AutomaticUpgrades';
   if (spec.replicas === 0) return 'ScaledToZero';
+  if (spec.paused && status?.selectedVersion !== version) return 'Paused';
   return status?.conditions?.some((one) => one.type === 'Hibernated' && one.status === 'True')
     ? 'Hibernated'
     : undefined;

@@ -242,6 +242,7 @@ describe('selection', () => {
     ['Pinned', { upgrade: 'Never' }, {}],
     ['AutomaticUpgrades', { upgrade: undefined }, {}],
     ['ScaledToZero', { replicas: 0 }, {}],
+    ['Paused', { paused: true }, {}],
     ['Hibernated', {}, { conditions: [condition('Hibernated', 'True', 'Idle')] }],
     ['NewerVersion', {}, { selectedVersion: '1.10.0' }],
     ['WindowNeverOpens', { maintenance: sundays }, {}],

@@ -66,7 +66,7 @@ function converge(model: Model, progress: Progress, pods: 'running' | 'stopped')
   const recreation = recreateStatefulSet(model, workload);
   if (recreation !== undefined) return recreation;
   const rolling = rollingStep(model);
-  const repairs = statefulSet === undefined ? [] : volumeRepairs(model, statefulSet);
+  const repairs = statefulSet === undefined || book.spec.paused ? [] : volumeRepairs(model, statefulSet);
   const unwanted = [
     ...[model.networkPolicy, backup.networkPolicy].flatMap((policy) => obsoletePolicy(isolationOf(book), book, policy)),
     ...nextReplacement(model, rolling),

@@ -40,7 +40,7 @@ export function rollingStep(model: Model): RollingStep {
   const pods = controlledPods(model);
   const isHealthy =
     statefulSet !== undefined && pods.length >= (statefulSet.spec?.replicas ?? 0) && pods.every(isServing);
-  const outdated = isHealthy ? outdatedPods(statefulSet, pods) : [];
+  const outdated = isHealthy && !model.book.spec.paused ? outdatedPods(statefulSet, pods) : [];
   const next = outdated.find(({ metadata }) => metadata.name !== report?.holder) ?? outdated[0];
   const delays = pods
     .map((pod) => (readySinceMs(pod) ?? Number.NEGATIVE_INFINITY) + MIN_READY_MS - nowMs)
@@ -71,7 +71,8 @@ function stuckPod({ book }: Model, statefulSet: StatefulSet, pods: Pod[]): Plann
 }
 
 function podWithOutdatedVolume(model: Model, statefulSet: StatefulSet, pods: Pod[]): PlannedDelete[] | undefined {
-  const target = pods.find((pod) => podRequests.read(pod).reclone) ?? nextToReplace(model);
+  const target =
+    pods.find((pod) => podRequests.read(pod).reclone) ?? (model.book.spec.paused ? undefined : nextToReplace(model));
   if (target === undefined || model.isClassMissing === true) return undefined;
   if (pods.length === 1 || !areOthersServing(statefulSet, pods, target)) return undefined;
   const claim = named(model.claims, claimName(target.metadata.name));

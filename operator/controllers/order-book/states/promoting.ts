@@ -67,6 +67,7 @@ export function explainPromotion({ book }: Model, { promotion }: Standby): Expla
 
 function hibernationObstacle(book: OrderBook): string | undefined {
   const { name, namespace } = book.metadata;
+  if (book.spec.suspend) return 'It would hibernate at once. Remove spec.suspend.';
   if (bookRequests.read(book).hibernate !== true) return undefined;
   return `It would hibernate at once. Run: kubectl sluice book wake ${name} -n ${namespace}`;
 }

@@ -34,7 +34,7 @@ export function conditionsOf(model: Model, state: LiveState, { explanation, expo
   const isolation = isolationOf(book);
   const rejection = state.phase === 'Rejected' ? state.rejection : undefined;
   const shared = { rejection, isolation, image, hasPolicy: hasPolicy(book, model.networkPolicy) };
-  const own = [ready(state, explanation, exposure), volumeSized(model)];
+  const own = [ready(model, state, explanation, exposure), volumeSized(model)];
   const hasBackups = hasBackupPod(model, state);
   // A stored condition of these types is removed while it does not apply.
   const optional: Record<string, ConditionInput | undefined> = {

@@ -1,7 +1,9 @@
 import type { ConditionInput } from '@sluice/runtime';
 import { blocksReady, type Exposure } from '../../children/exposure.ts';
+import { explainPause } from '../../children/stateful-set-update.ts';
 import type { Explanation } from '../../framework/checks.ts';
 import type { Model } from '../assess.ts';
+import { isServing } from '../members/pods.ts';
 import { explainCheckingFence } from '../states/checking-fence.ts';
 import { explainDataLost } from '../states/data-lost.ts';
 import { explainHibernated } from '../states/hibernated.ts';
@@ -24,7 +26,10 @@ export function explainState(model: Model, state: LiveState): Explanation {
     case 'Demoted':
       return { reason: state.phase, message: transitionMessage };
     case 'Hibernated':
-      return { reason: 'Hibernated', message: explainHibernated(model, state.idleSinceMs).message };
+      return {
+        reason: model.book.spec.suspend ? 'Suspended' : 'Hibernated',
+        message: explainHibernated(model, state.idleSinceMs).message,
+      };
     case 'Fenced':
       return { reason: state.fence.kind, message: state.fence.message };
     case 'DataLost':
@@ -39,16 +44,27 @@ export function explainState(model: Model, state: LiveState): Explanation {
     case 'CheckingFence':
       return explainCheckingFence(model, state.member);
     case 'Progressing':
-      return explainProgressing(model, state.awaits);
+      return pausedRollout(model) ?? explainProgressing(model, state.awaits);
     case 'Serving':
       return explainServing(model);
   }
 }
 
-export function ready({ phase }: LiveState, { reason, message }: Explanation, { condition }: Exposure): ConditionInput {
+function pausedRollout({ book: { metadata, spec }, pods, isRollingOut }: Model): Explanation | undefined {
+  const isHeld = spec.paused && isRollingOut && pods.filter(isServing).length === spec.replicas;
+  return isHeld ? explainPause(`ob/${metadata.name}`, metadata.namespace) : undefined;
+}
+
+export function ready(
+  { book }: Model,
+  { phase }: LiveState,
+  { reason, message }: Explanation,
+  { condition }: Exposure,
+): ConditionInput {
   if (phase === 'Serving' && condition !== undefined && blocksReady(condition))
     return { type: 'Ready', status: 'False', reason: 'NotExposed', message: condition.message };
-  return { type: 'Ready', status: phase === 'Serving' ? 'True' : 'False', reason, message };
+  const isAsSpecified = phase === 'Serving' || (phase === 'Hibernated' && book.spec.suspend === true);
+  return { type: 'Ready', status: isAsSpecified ? 'True' : 'False', reason, message };
 }
 
 /** A pod that fails or cannot be scheduled is not stalled, because Kubernetes retries it. */

@@ -20,6 +20,8 @@ type PodSpec = NonNullable<NonNullable<StatefulSet['spec']>['template']['spec']>
 
 /** On the pod template: the generation of the StatefulSet whose rollout a later configuration interrupted. */
 const INTERRUPTION_ANNOTATION = 'sluice.dev/interrupted-generation';
+/** Kubernetes updates only the pods from this ordinal on, which no counter has. */
+const pausedUpdate = { type: 'RollingUpdate', rollingUpdate: { partition: 1_000 } };
 const defaultResources = { requests: { cpu: '100m', memory: '128Mi' }, limits: { memory: '256Mi' } };
 
 export function statefulSetOf(input: ChildrenInput): PlannedApply {
@@ -35,6 +37,7 @@ export function statefulSetOf(input: ChildrenInput): PlannedApply {
       serviceName: `${name}-peers`,
       // Replicas start in parallel, because any of them can acquire the ledger.
       podManagementPolicy: 'Parallel',
+      ...(counter.spec.paused && { updateStrategy: pausedUpdate }),
       selector: { matchLabels: counterLabels(name) },
       template: podTemplate(input),
     },

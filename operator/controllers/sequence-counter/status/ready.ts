@@ -1,6 +1,7 @@
 import { hasHolder } from '@sluice/contract';
 import type { ConditionInput } from '@sluice/runtime';
 import { blocksReady } from '../../children/exposure.ts';
+import { explainPause } from '../../children/stateful-set-update.ts';
 import { truncateMessage } from '../../sanitize-text.ts';
 import type { Model } from '../assess.ts';
 
@@ -64,7 +65,9 @@ function awaitingLedger({ reports }: Model): Obstacle {
   return { reason: 'LedgerPending', message };
 }
 
-function rollingOut({ rollout, replicas }: Model): Obstacle {
+function rollingOut({ counter: { metadata, spec }, rollout, replicas }: Model): Obstacle {
+  if (spec.paused && rollout.isRollingOut && rollout.readyReplicas === replicas)
+    return explainPause(`seqc/${metadata.name}`, metadata.namespace);
   const message = `${rollout.readyReplicas} of ${replicas} replicas are ready. Waiting for all replicas to run the current spec.`;
   return rollout.complete ? undefined : { reason: 'Progressing', message };
 }

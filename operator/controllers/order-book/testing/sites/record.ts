@@ -229,7 +229,10 @@ export class ClientRecord {
     const isCalm = OUTAGES.every((outage) => !site.isDown(outage));
     state.lastStore = site.kubelet.backup?.store.description;
     if (site.book !== undefined && site.book.spec.backup === undefined) state.lackedTargetAt = now;
-    state.readySince = isCalm && site.condition('Ready')?.status === 'True' ? (state.readySince ?? now) : undefined;
+    state.readySince =
+      isCalm && site.condition('Ready')?.status === 'True' && !site.book?.spec.suspend
+        ? (state.readySince ?? now)
+        : undefined;
     const isBrokerKnownDown = site.isDown('broker') && !site.isDown('api') && isOpen;
     state.brokerDownSince = isBrokerKnownDown ? (state.brokerDownSince ?? now) : undefined;
     return state;
