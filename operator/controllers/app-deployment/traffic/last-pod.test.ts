@@ -207,3 +207,12 @@ test('without a gateway, the only pod cannot be evicted while its requests would
   runFor(cluster, 60);
   expect(cluster.evict(podOf(cluster, 'v2'))).toBe(true);
 });
+
+test('if the last active pod crashes after a scale-down in a blue-green delay, the idle pods take its requests', () => {
+  const cluster = released({ replicas: 2, strategy: blueGreen(true, 600) });
+  cluster.edit({ replicas: 1 });
+  runFor(cluster, 5);
+  crash(podOf(cluster, 'v2'));
+  cluster.reconcile();
+  expect(responses(cluster, 'other')).toEqual(['v1']);
+});
