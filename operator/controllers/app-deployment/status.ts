@@ -298,7 +298,7 @@ function readiness(input: StatusInput): Omit<ConditionInput, 'type'> {
     return { status: 'False', reason: 'ServiceNotAdopted', message: withPodProblem(message, all) };
   }
   const { condition } = input.exposure;
-  if (condition !== undefined && blocksReady(condition)) {
+  if (condition !== undefined && blocksReady(condition, app.spec.expose)) {
     return { status: 'False', reason: 'NotExposed', message: `${count}. ${condition.message}` };
   }
   return { status: 'True', reason: 'AllRevisionsServed', message: `${count}.` };

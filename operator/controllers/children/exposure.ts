@@ -112,8 +112,9 @@ export function exposureRequeueMs({ condition, claim }: Exposure): number | unde
  * Whether the Exposed condition keeps the resource from being Ready. A missing Ingress address does not, because some
  * Ingress controllers route requests without ever publishing one.
  */
-export function blocksReady({ status, reason }: ConditionInput): boolean {
-  return status !== 'True' && reason !== 'WaitingForAddress';
+export function blocksReady({ status }: ConditionInput, expose: Expose | undefined): boolean {
+  const awaitsAddress = status === 'Unknown' && routeKindOf(expose) === 'Ingress';
+  return status !== 'True' && !awaitsAddress;
 }
 
 function published(ingress: Ingress | undefined, expose: Expose, name: string): Omit<ConditionInput, 'type'> {

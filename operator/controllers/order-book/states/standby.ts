@@ -5,8 +5,8 @@ import { truncateMessage } from '../../sanitize-text.ts';
 import type { Model } from '../assess.ts';
 import { recoveryId, restoredIn } from '../backup/restore-source.ts';
 import { isRecovering, missingSnapshotRemedy, podProblem } from '../members/pods.ts';
+import { assessPromotion, explainPromotion } from '../requests/promotion.ts';
 import { dataShapeOf } from '../transition/trial-restore.ts';
-import { assessPromotion, explainPromotion } from './promoting.ts';
 import type { Evidence, Phase, Recovery, Standby } from './state.ts';
 
 // Standby: a restore whose recover container keeps following the backups of a primary until it is promoted.

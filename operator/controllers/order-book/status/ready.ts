@@ -61,7 +61,7 @@ export function ready(
   { reason, message }: Explanation,
   { condition }: Exposure,
 ): ConditionInput {
-  if (phase === 'Serving' && condition !== undefined && blocksReady(condition))
+  if (phase === 'Serving' && condition !== undefined && blocksReady(condition, book.spec.expose))
     return { type: 'Ready', status: 'False', reason: 'NotExposed', message: condition.message };
   const isAsSpecified = phase === 'Serving' || (phase === 'Hibernated' && book.spec.suspend === true);
   return { type: 'Ready', status: isAsSpecified ? 'True' : 'False', reason, message };

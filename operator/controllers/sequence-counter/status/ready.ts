@@ -92,6 +92,7 @@ function noHolder({ counter, content }: Model): Obstacle {
   };
 }
 
-function notExposed({ exposure: { condition } }: Model): Obstacle {
-  return condition && blocksReady(condition) ? { reason: 'NotExposed', message: condition.message } : undefined;
+function notExposed({ counter, exposure: { condition } }: Model): Obstacle {
+  if (condition === undefined || !blocksReady(condition, counter.spec.expose)) return undefined;
+  return { reason: 'NotExposed', message: condition.message };
 }
