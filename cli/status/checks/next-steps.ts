@@ -9,6 +9,7 @@ import { type Advice, advice } from '../finding.ts';
 const EDIT = 'kubectl edit $resource';
 const LOGS = 'kubectl sluice logs $resource';
 const UNDO = 'kubectl sluice rollout undo $name';
+const LIST_BACKUPS = 'kubectl sluice backup list $name';
 const BACKUP_LOGS = 'kubectl logs $book-backup-0';
 
 const admission = advice(
@@ -17,7 +18,7 @@ const admission = advice(
 );
 const dataLoss = advice(
   'Reattach the original volumes if they exist. Otherwise, restore a backup or accept the loss as the message describes.',
-  'kubectl sluice backup list $name',
+  LIST_BACKUPS,
 );
 const replaced = advice(
   'Send clients to the promoted order book, and demote this one. It becomes a standby unless it has orders that the other lacks.',
@@ -138,10 +139,7 @@ const adviceByType: ReadonlyMap<string, Advice> = new Map(
     VolumeSized: advice('Correct spec.storage or the StorageClass, as the message describes.', EDIT),
     Published: advice('Correct the stream as the message describes, or set a new spec.publish.subject.', LOGS),
     BackedUp: advice('Check the backup pod. New commands are not backed up until it recovers.', BACKUP_LOGS),
-    BackupsIntact: advice(
-      'Follow the message, and check what can still be restored.',
-      'kubectl sluice backup list $name',
-    ),
+    BackupsIntact: advice('Follow the message, and check what can still be restored.', LIST_BACKUPS),
     BackupVerified: advice(
       'Check the backup target for damaged objects, and take a new snapshot.',
       'kubectl sluice backup create $name',
@@ -162,5 +160,6 @@ export function adviceFor(
   const book = resource.kind === 'Backup' ? resource.spec.orderBookName : name;
   const fill = (command: string): string =>
     command.replace('$resource', referenceTo(resource)).replace('$name', name).replace('$book', book);
-  return { nextStep, commands: commands.map(fill) };
+  const hasNoBackups = resource.kind === 'OrderBook' && resource.spec.backup === undefined;
+  return { nextStep, commands: commands.filter((command) => !(hasNoBackups && command === LIST_BACKUPS)).map(fill) };
 }

@@ -1,0 +1,13 @@
+import type { OrderBook } from '@sluice/api';
+import { expect, test } from 'vitest';
+import { adviceFor } from './next-steps.ts';
+
+test('a book that has lost its data is advised to list its backups only if it has any', () => {
+  const commandsFor = (spec: object) =>
+    adviceFor({ kind: 'OrderBook', metadata: { name: 'spot' }, spec } as OrderBook, {
+      type: 'Ready',
+      reason: 'DataLost',
+    }).commands;
+  expect(commandsFor({ backup: {} })).toEqual(['kubectl sluice backup list spot']);
+  expect(commandsFor({})).toEqual([]);
+});
