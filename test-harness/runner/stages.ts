@@ -152,6 +152,7 @@ function allStages(node: string, tier: Tier): readonly Stage[] {
   const depcruise = ['--config', 'dependency-cruiser.config.ts', '--output-type', 'err-long', ...sources];
   const counterModels = [
     'core/allocator.model',
+    'core/roster.model',
     'gapless/gapless-numbers',
     'ledger/movable-ledger',
     'testing/lifecycle/schedule',
