@@ -26,10 +26,11 @@ import {
   requireInstalled,
   type Tenant,
   type TenantFlags,
+  type Volume,
   volumesOf,
   withTenant,
 } from './source.ts';
-import { copyVolume, type Volume } from './volumes.ts';
+import { copyVolume } from './volumes.ts';
 
 // A copy leaves the new namespace as an uninstalled tenant leaves its own: with volumes and ledgers, which the next
 // installation continues. A temporary order book and a temporary counter create them.

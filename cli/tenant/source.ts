@@ -20,7 +20,6 @@ import { currentCondition, rejectStalled, waitingOn } from '../plugin/readiness.
 import { getNamed } from '../plugin/references.ts';
 import type { Invocation, Session } from '../plugin/session.ts';
 import { waitFor } from '../plugin/wait.ts';
-import type { Volume } from './volumes.ts';
 
 export interface TenantFlags {
   readonly timeout: number;
@@ -31,6 +30,14 @@ export interface TenantFlags {
 export interface Tenant extends Session {
   readonly name: string;
   readonly timeoutSeconds: number;
+}
+
+export interface Volume {
+  readonly claim: PersistentVolumeClaim;
+  /** An image with Node.js. */
+  readonly image: string;
+  /** The pod that uses the volume, whose user can read its files. */
+  readonly user: Pod['spec'];
 }
 
 export function withTenant<T>(

@@ -3,17 +3,9 @@ import { PassThrough, type Readable } from 'node:stream';
 import { keyOf, type PersistentVolumeClaim, Pod } from '@sluice/runtime';
 import { type KubectlResult, runProgram } from '../plugin/kubectl.ts';
 import { waitFor } from '../plugin/wait.ts';
-import type { Tenant } from './source.ts';
+import type { Tenant, Volume } from './source.ts';
 
 // The images have no tar, so files travel through kubectl exec as lines of JSON. The last line is null.
-
-export interface Volume {
-  readonly claim: PersistentVolumeClaim;
-  /** An image with Node.js. */
-  readonly image: string;
-  /** The pod that uses the volume, whose user can read its files. */
-  readonly user: Pod['spec'];
-}
 
 const MOUNT_PATH = '/volume';
 const POD_SECONDS = 86_400;
