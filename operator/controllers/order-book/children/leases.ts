@@ -4,7 +4,7 @@ import type { PlannedApply } from '@sluice/runtime';
 import { emptyLease } from '../../children/identity.ts';
 import type { Model } from '../assess.ts';
 import { keptSnapshots, pendingRequests } from '../backup/backup-resources.ts';
-import { ignoredHistoryOf } from '../backup/history-conflict.ts';
+import { ignoredHistoryOf } from '../backup/earlier-history.ts';
 import { formerTargetOf } from '../backup/target-change.ts';
 import { named } from '../members/pods.ts';
 import type { Size } from '../members/scaling.ts';

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { type BackupPlace, isSameLocation } from '@sluice/api';
 import { backupVariables, bookVariables, variables } from '@sluice/contract';
 import type { Container, PodSpec } from '../../children/pod-settings.ts';
-import { ignoredHistoryOf } from '../backup/history-conflict.ts';
+import { ignoredHistoryOf } from '../backup/earlier-history.ts';
 import { recoveryId } from '../backup/restore-source.ts';
 import { targetParts } from '../backup/target.ts';
 import { RECOVER_CONTAINER } from '../members/pods.ts';

@@ -3,7 +3,7 @@ import { bookRequests, currentHistory } from '@sluice/contract';
 import type { Explanation } from '../../framework/checks.ts';
 import { truncateMessage } from '../../sanitize-text.ts';
 import type { Model } from '../assess.ts';
-import { takesOver } from '../backup/history-conflict.ts';
+import { takesOver } from '../backup/earlier-history.ts';
 import type { EffectiveBook } from '../observed.ts';
 import type { Standby } from '../states/state.ts';
 

@@ -2,7 +2,7 @@ import { type OrderBook, objectStoreUrl } from '@sluice/api';
 import { currentHistory, MAX_TIMELINE } from '@sluice/contract';
 import { rfc3339 } from '@sluice/runtime';
 import { firstResult } from '../../framework/checks.ts';
-import { conflictOf, currentChoice } from '../backup/history-conflict.ts';
+import { conflictOf, currentChoice } from '../backup/earlier-history.ts';
 import { readReport } from '../members/leader-report.ts';
 import type { Effective } from '../observed.ts';
 import { type Circumstances, ENDED, halt, proceed, type TransitionProgress } from '../transition/progress.ts';

@@ -1,7 +1,7 @@
 import { backupReport, memberReport, type ValuesOf } from '@sluice/contract';
 import type { Explanation } from '../../framework/checks.ts';
 import type { Model } from '../assess.ts';
-import { conflictOf, explainConflict } from '../backup/history-conflict.ts';
+import { conflictOf, explainConflict } from '../backup/earlier-history.ts';
 import { named } from '../members/pods.ts';
 import type { Phase } from './state.ts';
 

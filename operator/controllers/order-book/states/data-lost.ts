@@ -3,7 +3,7 @@ import { leaderDirectives, MAX_TIMELINE, memberName } from '@sluice/contract';
 import type { Explanation } from '../../framework/checks.ts';
 import { truncateMessage } from '../../sanitize-text.ts';
 import type { Model } from '../assess.ts';
-import { conflictOf, explainConflict } from '../backup/history-conflict.ts';
+import { conflictOf, explainConflict } from '../backup/earlier-history.ts';
 import { formerTargetOf } from '../backup/target-change.ts';
 import { foreignVolumes } from '../members/foreign-volumes.ts';
 import { isNumber } from '../members/leader-report.ts';

@@ -2,7 +2,7 @@ import type { OrderBook } from '@sluice/api';
 import { backupReport, bookRequests, leaderReport, memberReport } from '@sluice/contract';
 import { truncateMessage } from '../../sanitize-text.ts';
 import type { Model } from '../assess.ts';
-import { conflictOf, undoCommand } from '../backup/history-conflict.ts';
+import { conflictOf, undoCommand } from '../backup/earlier-history.ts';
 import { readReport } from '../members/leader-report.ts';
 import type { Observed } from '../observed.ts';
 import { runsPreviousRelease } from '../spec/previous-release.ts';

@@ -2,7 +2,7 @@ import type { BookOperation } from '@sluice/api';
 import type { Rejection } from '../../framework/acceptance.ts';
 import { firstResult } from '../../framework/checks.ts';
 import type { Model } from '../assess.ts';
-import { failedPreflight } from '../validation/preflight.ts';
+import { failedPreflight } from '../requests/preflight.ts';
 import { rejectionOf } from '../validation/spec-checks.ts';
 import { advanceTransition } from './advance-transition.ts';
 import { detectCheckingFence } from './checking-fence.ts';

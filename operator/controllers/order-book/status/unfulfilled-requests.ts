@@ -2,7 +2,7 @@ import { ANY_HISTORY, bookRequests, currentHistory, type ValuesOf } from '@sluic
 import type { ConditionInput } from '@sluice/runtime';
 import type { Explanation } from '../../framework/checks.ts';
 import { truncateMessage } from '../../sanitize-text.ts';
-import { conflictOf, currentChoice } from '../backup/history-conflict.ts';
+import { conflictOf, currentChoice } from '../backup/earlier-history.ts';
 import type { Effective } from '../observed.ts';
 import { readDemotion, readRestore, timelineOf } from '../requests/parse-annotations.ts';
 import type { LiveState } from '../states/state.ts';

@@ -1,5 +1,5 @@
 import type { PersistentVolumeClaim } from '@sluice/runtime';
-import { VELERO_RESTORE_LABEL } from '../members/predecessor.ts';
+import { VELERO_RESTORE_LABEL } from '../members/deleted-namespace.ts';
 import { MEBIBYTE, quantityBytes } from '../spec/quantity.ts';
 
 // Reads what the volume binder, the CSI resizer and the kubelet report on a PersistentVolumeClaim.

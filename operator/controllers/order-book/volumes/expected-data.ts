@@ -1,6 +1,6 @@
 import { currentTimeline, isRestored, leaderDirectives, leaderReport, type ValuesOf } from '@sluice/contract';
+import { inheritedSequence, VELERO_RESTORE_LABEL } from '../members/deleted-namespace.ts';
 import { lastSequenceOf } from '../members/leader-report.ts';
-import { inheritedSequence, VELERO_RESTORE_LABEL } from '../members/predecessor.ts';
 import type { Effective, Observed } from '../observed.ts';
 import { historyUid } from '../spec/names.ts';
 import { awaitedHistory } from './claims.ts';

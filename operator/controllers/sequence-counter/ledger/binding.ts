@@ -13,8 +13,8 @@ import { controllerOf, controllerReference, isOwn, type Lease } from '@sluice/ru
 import { labeledOwner } from '../../children/labels.ts';
 import { DATA_VERSION_ANNOTATION } from '../../framework/release-channel.ts';
 import { ledgerLabels } from '../children/labels.ts';
+import { originOf, statusLedgerUid } from './cluster-restore.ts';
 import { fixedSettingsAnnotation } from './fixed-settings.ts';
-import { originOf, statusLedgerUid } from './restore-detection.ts';
 
 // Under deletionPolicy Retain the ledger has no owner reference, because foreground deletion removes dependents before any
 // finalizer runs. An annotation binds it to its SequenceCounter instead. All functions here are pure.

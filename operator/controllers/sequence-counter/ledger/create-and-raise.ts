@@ -14,9 +14,9 @@ import {
 import type { Lease } from '@sluice/runtime';
 import { counterChild } from '../children/labels.ts';
 import { boundLedger, isUnverified, LEDGER_FINALIZER, retainedLedger, storeKeyOf } from './binding.ts';
+import { originOf } from './cluster-restore.ts';
 import { familiesOf, fixedSettingsAnnotation } from './fixed-settings.ts';
 import { ADVANCED_KEY, capped, knownMarks, type MarkRecords, numberIn, readLedger, restIn } from './marks.ts';
-import { originOf } from './restore-detection.ts';
 
 // The operator creates the ledger Lease, and raises its high-water marks at a user's request. Otherwise only the
 // replicas write those marks.

@@ -9,10 +9,10 @@ import {
   REVISION_MARGIN,
   REVISION_MARK,
 } from '@sluice/contract';
+import { MAX_REQUEST_LENGTH, originOf, statusLedgerUid } from '../ledger/cluster-restore.ts';
 import type { GrantedAdvance } from '../ledger/create-and-raise.ts';
 import { highWaterIn, knownMarks, nextNumbers } from '../ledger/marks.ts';
 import { findUnreachableStore } from '../ledger/migration.ts';
-import { MAX_REQUEST_LENGTH, originOf, statusLedgerUid } from '../ledger/restore-detection.ts';
 import type { Evidence } from './evidence.ts';
 import type { Regression } from './regression.ts';
 

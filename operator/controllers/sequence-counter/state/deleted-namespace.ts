@@ -4,10 +4,10 @@ import type { Lease } from '@sluice/runtime';
 import type { Issuer } from '../../framework/remember-issued.ts';
 import { ledgerLabels } from '../children/labels.ts';
 import { isBound, isUnverified, retainedLedger } from '../ledger/binding.ts';
+import { statusLedgerUid } from '../ledger/cluster-restore.ts';
 import { placeholderLedger } from '../ledger/create-and-raise.ts';
 import { fixedSettingsAnnotation } from '../ledger/fixed-settings.ts';
 import { knownMarks } from '../ledger/marks.ts';
-import { statusLedgerUid } from '../ledger/restore-detection.ts';
 import type { Observed } from '../observed.ts';
 import type { Evidence } from './evidence.ts';
 

@@ -2,9 +2,9 @@ import { ADVANCE_KEY, findRollback, ledgerName, marksInLeases } from '@sluice/co
 import { isOwn } from '@sluice/runtime';
 import { truncateMessage } from '../../sanitize-text.ts';
 import { isMarkedUnverified, isUnverified } from '../ledger/binding.ts';
+import { originOf, statusLedgerUid } from '../ledger/cluster-restore.ts';
 import { highWaterIn, type LedgerContent, numberIn } from '../ledger/marks.ts';
 import { findUnreachableStore } from '../ledger/migration.ts';
-import { originOf, statusLedgerUid } from '../ledger/restore-detection.ts';
 import type { Evidence } from './evidence.ts';
 
 /** Why no numbers may be issued from the ledger. */

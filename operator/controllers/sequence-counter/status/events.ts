@@ -4,7 +4,7 @@ import type { EventInput } from '@sluice/runtime';
 import { withConditionWarnings } from '../../framework/condition-warnings.ts';
 import { truncateMessage } from '../../sanitize-text.ts';
 import type { Model } from '../assess.ts';
-import { originOf } from '../ledger/restore-detection.ts';
+import { originOf } from '../ledger/cluster-restore.ts';
 import { nextStep } from './ledger-conditions.ts';
 
 export function eventsOf(model: Model, { conditions: after }: SequenceCounterStatus): EventInput[] {

@@ -2,7 +2,8 @@ import { ACCEPT_DATA_LOSS_KEY, ADVANCE_KEY, ADVANCE_REASON_KEY, REVISION_MARK, r
 import type { ConditionInput } from '@sluice/runtime';
 import { truncateMessage } from '../../sanitize-text.ts';
 import type { Model } from '../assess.ts';
-import { originOf } from '../ledger/restore-detection.ts';
+import { originOf } from '../ledger/cluster-restore.ts';
+import { explainRehearsal } from '../ledger/migration.ts';
 import type { StoppedState } from '../state/step.ts';
 import { storeOutage } from './ready.ts';
 
@@ -65,28 +66,11 @@ export function ledgerPlaced(model: Model): ConditionInput | undefined {
     const message = truncateMessage(`${stored} A replica cannot use the external store: ${error}`);
     return { type, status: 'False', reason: 'StoreUnusable', message };
   }
-  if (isRehearsal) return { type, status: 'False', ...rehearsal(model) };
+  if (isRehearsal) return { type, status: 'False', ...explainRehearsal(model) };
   if (isPlaced) return { type, status: 'True', reason: 'InPlace', message: stored };
   const message =
     model.rollout.complete || current.type !== 'Lease'
       ? `Migrating the ledger from ${current.name} to ${wanted.name}.`
       : `The ledger will be migrated from ${current.name} to ${wanted.name} when all replicas are configured for the new store.`;
   return { type, status: 'False', reason: 'Moving', message };
-}
-
-function rehearsal({ counter, placement, replicas, rollout, reports }: Model): { reason: string; message: string } {
-  const { current, wanted } = placement;
-  if (current.type !== 'Lease') {
-    const message = `The ledger remains in ${current.name}. spec.store.rehearse can only test a migration from the Lease store, because replicas connect to one external store at a time.`;
-    return { reason: 'NotRehearsed', message };
-  }
-  const tested = rollout.complete ? reports.usable.filter((name) => name === wanted.name).length : 0;
-  if (tested < replicas || replicas === 0) {
-    const message = `Migration dry run: ${tested} of ${replicas} replicas have successfully tested ${wanted.name}. The ledger is not migrated.`;
-    return { reason: 'Rehearsing', message };
-  }
-  const { length } = counter.spec.counters;
-  const what = length === 1 ? 'one counter' : `${length} counters`;
-  const message = `All replicas can use ${wanted.name}. Remove spec.store.rehearse to migrate the ledger of ${what} to that store.`;
-  return { reason: 'Rehearsed', message };
 }

@@ -3,7 +3,7 @@ import { bookRequests } from '@sluice/contract';
 import type { Rejection } from '../../framework/acceptance.ts';
 import type { Model } from '../assess.ts';
 import { findBackupProblem } from '../backup/conditions.ts';
-import { conflictOf, explainConflict } from '../backup/history-conflict.ts';
+import { conflictOf, explainConflict } from '../backup/earlier-history.ts';
 import type { DataLoss } from '../members/lost-volumes.ts';
 import { isServing, podProblem } from '../members/pods.ts';
 import type { Fence } from '../states/state.ts';
