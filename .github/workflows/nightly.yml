@@ -26,7 +26,7 @@ jobs:
           - e2e
           - alert-drill
           - drain-injection
-          - release-gates
+          - release-gates,evictions
           - velero
           - cert-manager,prometheus-operator
           - fleet-kind,tenant-release
@@ -54,7 +54,7 @@ jobs:
             ~/.cache/sluice/bin
             ~/.cache/sluice/stamps
           key: programs-${{ hashFiles('hack/go/**', 'hack/local/cluster/**/*.ts') }}
-      - if: contains(fromJSON('["integration", "k8s-1.30", "drain-injection"]'), matrix.stages)
+      - if: matrix.stages == 'integration' || matrix.stages == 'k8s-1.30' || matrix.stages == 'drain-injection'
         run: |
           "$CONDA/bin/conda" create --yes --prefix "$RUNNER_TEMP/mamba" --override-channels --channel conda-forge micromamba=2.9.0
           echo "$RUNNER_TEMP/mamba/bin" >> "$GITHUB_PATH"

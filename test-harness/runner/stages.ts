@@ -222,7 +222,7 @@ function allStages(node: string, tier: Tier): readonly Stage[] {
       { needs: SERVERS },
     ),
     suite('integration', 'real processes and servers on loopback (built on first use)', vitest('integration'), {
-      needs: SERVERS,
+      needs: tier === 'long' ? [...SERVERS, 'micromamba'] : SERVERS,
       ...largeSuite,
     }),
     onKubernetes('1.30', { needs: [...SERVERS, 'micromamba'], excludedTags: [NEWER_KUBERNETES_TAG] }),
@@ -246,6 +246,10 @@ function allStages(node: string, tier: Tier): readonly Stage[] {
     drill('cert-manager', 'a certificate that cert-manager issues and renews, under load'),
     drill('prometheus-operator', 'our PodMonitors and alerts, configured by the Prometheus Operator'),
     drill('fleet-kind', 'FleetUpgrades of order books and counters, under load on the kind cluster'),
+    {
+      ...drill('evictions', 'evictions and quick releases behind a gateway, with an autoscaler'),
+      needs: [...CLUSTER, 'traefik'],
+    },
     drill('tenant-release', 'releases to five tenants, checked by Prometheus, on the kind cluster'),
     drill('node-drill', 'healthy nodes and a slow disk, under load on the kind cluster'),
     drill('book-lease', 'a primary without its API server, its backup pod or its bucket'),

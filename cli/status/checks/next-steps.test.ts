@@ -1,10 +1,9 @@
-import type { OrderBook } from '@sluice/api';
 import { expect, test } from 'vitest';
 import { adviceFor } from './next-steps.ts';
 
 test('a book that has lost its data is advised to list its backups only if it has any', () => {
   const commandsFor = (spec: object) =>
-    adviceFor({ kind: 'OrderBook', metadata: { name: 'spot' }, spec } as OrderBook, {
+    adviceFor({ kind: 'OrderBook', metadata: { name: 'spot' }, spec } as Parameters<typeof adviceFor>[0], {
       type: 'Ready',
       reason: 'DataLost',
     }).commands;

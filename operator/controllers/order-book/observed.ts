@@ -75,4 +75,4 @@ export interface ObservedBackup {
 }
 
 /** `missing` is reported only if the operator is to create the claim of the backup target. */
-export type BackupClaimState = 'missing' | 'member' | undefined;
+type BackupClaimState = 'missing' | 'member' | undefined;

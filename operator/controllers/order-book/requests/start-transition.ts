@@ -8,7 +8,7 @@ import type { Effective } from '../observed.ts';
 import { type Circumstances, ENDED, halt, proceed, type TransitionProgress } from '../transition/progress.ts';
 import type { Attempt, Transition } from '../transition/transition.ts';
 import { refuseDemotion } from './demotion.ts';
-import { readRequest, readRestore } from './parse-annotations.ts';
+import { readRequest, readRestore } from './validate-annotations.ts';
 
 /** Why a valid request does not start a transition. The first that applies is reported. */
 const refusals = [hasNeverServed, hasNoOwnHistory, refuseDemotion];

@@ -3,7 +3,7 @@ import { bookRequests, claimRecords, currentHistory, memberName, parseJson } fro
 import type { Model } from '../assess.ts';
 import { type Restored, restoredIn, sourceDigest } from '../backup/restore-source.ts';
 import { hasRecoverContainer, isTerminating, named, recoverContainerOf } from '../members/pods.ts';
-import { readRequest } from '../requests/parse-annotations.ts';
+import { readRequest } from '../requests/validate-annotations.ts';
 import { proceed, type TransitionProgress } from '../transition/progress.ts';
 import type { Committed } from '../transition/transition.ts';
 import { bootstrapRejection } from '../validation/bootstrap.ts';

@@ -4,7 +4,7 @@ import type { Explanation } from '../../framework/checks.ts';
 import { truncateMessage } from '../../sanitize-text.ts';
 import { conflictOf, currentChoice } from '../backup/earlier-history.ts';
 import type { Effective } from '../observed.ts';
-import { readDemotion, readRestore, timelineOf } from '../requests/parse-annotations.ts';
+import { readDemotion, readRestore, timelineOf } from '../requests/validate-annotations.ts';
 import type { LiveState } from '../states/state.ts';
 import { isCommitted, isIrrevocable } from '../transition/transition.ts';
 

@@ -3,8 +3,8 @@ import type { ConditionInput } from '@sluice/runtime';
 import { truncateMessage } from '../../sanitize-text.ts';
 import type { Model } from '../assess.ts';
 import { originOf } from '../ledger/cluster-restore.ts';
-import { explainRehearsal } from '../ledger/migration.ts';
 import type { StoppedState } from '../state/step.ts';
+import { explainRehearsal } from './migration-rehearsal.ts';
 import { storeOutage } from './ready.ts';
 
 export function ledgerRegressed(model: Model): ConditionInput {

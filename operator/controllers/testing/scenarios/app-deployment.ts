@@ -1,9 +1,10 @@
+import { isDeepStrictEqual } from 'node:util';
 import { AppDeployment, type AppDeploymentSpec } from '@sluice/api';
 import { controllerOf, Pod, PodDisruptionBudget, ReplicaSet, Service } from '@sluice/runtime';
 import type { Stage, Write } from '@sluice/runtime/testing';
 import { maximalAppDeployment } from '../../../api/testing/maximal-specs.ts';
 import { appDeploymentController } from '../../app-deployment/controller.ts';
-import { APP_CONTAINER, revisionName } from '../../app-deployment/names.ts';
+import { APP_CONTAINER, EXTRA_POD_LABEL, revisionName } from '../../app-deployment/names.ts';
 import { revisionOfPod } from '../../app-deployment/pods.ts';
 import { revisionOf } from '../../app-deployment/revisions/revision-hash.ts';
 import { resolveLimits } from '../../app-deployment/rollout/replica-counts.ts';
@@ -134,13 +135,24 @@ function editReplicaSetManually(what: 'delete' | 'scale'): Episode<NoPrograms> {
   ];
 }
 
+function changesOnlyExtraLabel(before: Pod | undefined, after: Pod | undefined): boolean {
+  if (before === undefined || after === undefined) return false;
+  const isExtra = ({ metadata }: Pod): boolean => metadata.labels?.[EXTRA_POD_LABEL] !== undefined;
+  const rest = ({ metadata: { labels, annotations, finalizers, deletionTimestamp }, spec, status }: Pod) => {
+    const { [EXTRA_POD_LABEL]: _extra, ...others } = labels ?? {};
+    return { others, annotations, finalizers, deletionTimestamp, spec, status };
+  };
+  return isExtra(before) !== isExtra(after) && isDeepStrictEqual(rest(before), rest(after));
+}
+
 /**
- * Apart from opening a readiness gate, the operator may write only to terminated pods. It may remove a pod's finalizer only after recording its drain
- * result.
+ * Apart from opening a readiness gate and labeling an extra pod, the operator may write only to terminated pods. It may
+ * remove a pod's finalizer only after recording its drain result.
  */
 function forbiddenOnPod({ isOperator, resource, before, after, key }: Write, stage: Stage): string | undefined {
   if (!isOperator || resource.plural !== Pod.plural) return undefined;
   if (!isOpened(before) && isOpened(after)) return undefined;
+  if (changesOnlyExtraLabel(before as Pod | undefined, after as Pod | undefined)) return undefined;
   const phase = (before as Pod | undefined)?.status?.phase;
   const ended = phase === 'Succeeded' || phase === 'Failed' || before?.metadata.deletionGracePeriodSeconds === 0;
   if (!ended) return 'the pod has not terminated';
