@@ -135,14 +135,14 @@ function editReplicaSetManually(what: 'delete' | 'scale'): Episode<NoPrograms> {
   ];
 }
 
+/** An operator whose cache is behind may write the label again, which changes nothing. */
 function changesOnlyExtraLabel(before: Pod | undefined, after: Pod | undefined): boolean {
   if (before === undefined || after === undefined) return false;
-  const isExtra = ({ metadata }: Pod): boolean => metadata.labels?.[EXTRA_POD_LABEL] !== undefined;
   const rest = ({ metadata: { labels, annotations, finalizers, deletionTimestamp }, spec, status }: Pod) => {
     const { [EXTRA_POD_LABEL]: _extra, ...others } = labels ?? {};
     return { others, annotations, finalizers, deletionTimestamp, spec, status };
   };
-  return isExtra(before) !== isExtra(after) && isDeepStrictEqual(rest(before), rest(after));
+  return isDeepStrictEqual(rest(before), rest(after));
 }
 
 /**
