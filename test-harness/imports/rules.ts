@@ -13,20 +13,23 @@ const packages: readonly string[] = repository.workspaces;
 const VERIFICATION = 'test-harness/order-book-verification';
 const verification = `^${VERIFICATION}/`;
 
-/** The subfolders of the order book's controller, from the lowest layer to the highest. */
-const bookControllerLayers = [
-  'spec',
-  'members',
-  'volumes',
-  'backup',
-  'file-journal',
-  'transition',
-  'validation',
-  'requests',
-  'states',
-  'children',
-  'status',
-];
+/** The subfolders of each controller that has layers, from the lowest to the highest. */
+const controllerLayers = {
+  'order-book': [
+    'spec',
+    'members',
+    'volumes',
+    'backup',
+    'file-journal',
+    'transition',
+    'validation',
+    'requests',
+    'states',
+    'children',
+    'status',
+  ],
+  'sequence-counter': ['spec', 'ledger', 'state', 'children', 'status'],
+};
 
 const under = (path: string): string => `^${path.replaceAll('.', '\\.')}(?=/|$)`;
 
@@ -108,27 +111,27 @@ function nameRule(name: string): Rule {
   };
 }
 
-/** A layer of the order book's controller may import only types from the later layers and from the controller's root. */
-function bookLayerRule(layer: string, index: number): Rule {
-  const controller = '^operator/controllers/order-book/';
-  return {
-    name: `imports of the order book controller's ${layer}`,
+/** A layer of a controller may import only types from the later layers and from the controller's root. */
+function layerRules([name, layers]: [string, string[]]): Rule[] {
+  const controller = `^operator/controllers/${name}/`;
+  return layers.map((layer, index) => ({
+    name: `imports of ${name}/${layer}`,
     severity: 'error',
-    comment: 'Only types may be imported from a higher layer. See docs/development/order-book-states.md.',
+    comment: `Only types may be imported from a higher layer. The layers are ${layers.join(', ')}.`,
     from: { path: `${controller}${layer}/`, pathNot: tests },
     to: {
       path: controller,
-      pathNot: bookControllerLayers.slice(0, index + 1).map((lower) => `${controller}${lower}/`),
+      pathNot: layers.slice(0, index + 1).map((lower) => `${controller}${lower}/`),
       dependencyTypesNot: ['type-only'],
     },
-  };
+  }));
 }
 
 export const rules: readonly Rule[] = [
   ...paths.map(codeRule),
   ...paths.map(testRule),
   ...packages.map(nameRule),
-  ...bookControllerLayers.map(bookLayerRule),
+  ...Object.entries(controllerLayers).flatMap(layerRules),
   {
     name: 'has an entry',
     severity: 'error',

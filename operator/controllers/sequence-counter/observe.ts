@@ -4,10 +4,10 @@ import { type KubeObject, keyOf, Lease, NetworkPolicy, Pod, type ReconcileContex
 import { observeRoutes } from '../children/routes.ts';
 import { withRunningImage } from '../children/workload-container.ts';
 import { listLive } from '../framework/live-list.ts';
-import { counterLabels } from './children/labels.ts';
 import { isBound, isUnowned } from './ledger/binding.ts';
 import { ledgerKey } from './ledger/writes.ts';
 import type { Observed } from './observed.ts';
+import { counterLabels } from './spec/labels.ts';
 import { readEvidence } from './state/evidence.ts';
 import { step } from './state/step.ts';
 

@@ -4,9 +4,9 @@ import { emptyLease, leaseRule, podIdentity } from '../../children/identity.ts';
 import { isolationOf, networkPolicy } from '../../children/network-policy.ts';
 import { accountPullSecrets } from '../../children/platform.ts';
 import { configMap, disruptionBudget, httpService, peerPort } from '../../children/service.ts';
+import { counterChild, counterLabels } from '../spec/labels.ts';
 import { CONFIG_FILE, configText } from './config.ts';
 import type { ChildrenInput } from './input.ts';
-import { counterChild, counterLabels } from './labels.ts';
 import { statefulSetOf } from './stateful-set.ts';
 
 /**

@@ -12,9 +12,9 @@ import { isUpdating } from '../../children/stateful-set-update.ts';
 import { tracingEnvironment } from '../../children/tracing.ts';
 import { IMAGE_ANNOTATION, requestedImage } from '../../children/workload-container.ts';
 import type { ExternalStore } from '../ledger/location.ts';
+import { counterChild, counterLabels } from '../spec/labels.ts';
 import { CONFIG_FILE, CONFIG_FOLDER, configDigest, STORE_FOLDER } from './config.ts';
 import type { ChildrenInput } from './input.ts';
-import { counterChild, counterLabels } from './labels.ts';
 
 type PodSpec = NonNullable<NonNullable<StatefulSet['spec']>['template']['spec']>;
 

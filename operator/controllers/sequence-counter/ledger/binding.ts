@@ -12,7 +12,7 @@ import {
 import { controllerOf, controllerReference, isOwn, type Lease } from '@sluice/runtime';
 import { labeledOwner } from '../../children/labels.ts';
 import { DATA_VERSION_ANNOTATION } from '../../framework/release-channel.ts';
-import { ledgerLabels } from '../children/labels.ts';
+import { ledgerLabels } from '../spec/labels.ts';
 import { originOf, statusLedgerUid } from './cluster-restore.ts';
 import { fixedSettingsAnnotation } from './fixed-settings.ts';
 

@@ -12,7 +12,7 @@ import {
   REST_PREFIX,
 } from '@sluice/contract';
 import type { Lease } from '@sluice/runtime';
-import { counterChild } from '../children/labels.ts';
+import { counterChild } from '../spec/labels.ts';
 import { boundLedger, isUnverified, LEDGER_FINALIZER, retainedLedger, storeKeyOf } from './binding.ts';
 import { originOf } from './cluster-restore.ts';
 import { familiesOf, fixedSettingsAnnotation } from './fixed-settings.ts';

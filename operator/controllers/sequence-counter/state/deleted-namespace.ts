@@ -2,13 +2,13 @@ import type { SequenceCounter } from '@sluice/api';
 import { ACCEPT_DATA_LOSS_KEY, ledgerKeys, ledgerName, originKeys } from '@sluice/contract';
 import type { Lease } from '@sluice/runtime';
 import type { Issuer } from '../../framework/remember-issued.ts';
-import { ledgerLabels } from '../children/labels.ts';
 import { isBound, isUnverified, retainedLedger } from '../ledger/binding.ts';
 import { statusLedgerUid } from '../ledger/cluster-restore.ts';
 import { placeholderLedger } from '../ledger/create-and-raise.ts';
 import { fixedSettingsAnnotation } from '../ledger/fixed-settings.ts';
 import { knownMarks } from '../ledger/marks.ts';
 import type { Observed } from '../observed.ts';
+import { ledgerLabels } from '../spec/labels.ts';
 import type { Evidence } from './evidence.ts';
 
 // The record of a deleted SequenceCounter holds the annotations of its retained ledger. If that ledger is gone too, the

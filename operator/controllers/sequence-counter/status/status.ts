@@ -7,7 +7,7 @@ import { setConditionsWithKstatus } from '../../framework/kstatus.ts';
 import { channelStatus, upToDate } from '../../framework/release-channel.ts';
 import { statefulConditions, unchangedVersion } from '../../framework/stateful-kind.ts';
 import type { Model } from '../assess.ts';
-import { counterLabels } from '../children/labels.ts';
+import { counterLabels } from '../spec/labels.ts';
 import type { NumbersStatus } from './high-water.ts';
 import { ledgerPlaced, ledgerRegressed } from './ledger-conditions.ts';
 import { ready } from './ready.ts';
