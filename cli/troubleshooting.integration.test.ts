@@ -177,6 +177,7 @@ test('status describes a FleetUpgrade under each name of its kind', async () => 
 
 test('fleet, status operator and version describe the whole cluster', async () => {
   expect(JSON.parse((await asAdmin('fleet -A -n default -o json')).stdout).items).toMatchObject([
+    { name: 'next' },
     { name: 'shop' },
     { name: 'spot' },
   ]);
