@@ -127,7 +127,8 @@ describe('two tenants', { tags: LONG_TAG }, () => {
 
     const strategy = { type: 'Canary', canary: { steps: [{ weight: 10, pauseSeconds: 600, analysis: ['books'] }] } };
     const analysis = [{ name: 'books', query: `count(${books})`, max: '0' }];
-    const canary = JSON.stringify({ spec: { version: 'canary', strategy, analysis } });
+    // Without spec.upgrade, the new version does not wait for a FleetUpgrade.
+    const canary = JSON.stringify({ spec: { version: 'canary', upgrade: null, strategy, analysis } });
     const pod = await tenants.appPod(acme);
     await tenants.asOwner(acme, 'patch', 'appd/app', '--type=merge', '-p', canary);
     const result = await waitFor('the result of the analysis', async () => {
