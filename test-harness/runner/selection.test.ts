@@ -52,7 +52,7 @@ test('the summary names the tests that need Linux', () => {
 
 test('the preflight checks micromamba for the drain-injection stage', () => {
   const { blocked } = selectStages(stages('node', 'long'), { micromamba: ['install micromamba'] });
-  expect(names(blocked)).toEqual(['k8s-1.30', 'drain-injection']);
+  expect(names(blocked)).toEqual(['integration', 'k8s-1.30', 'drain-injection']);
 });
 
 test('a missing prerequisite fails the run in CI, and when a stage is named', () => {
