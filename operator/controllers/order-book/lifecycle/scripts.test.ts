@@ -1,0 +1,45 @@
+import { expect, test } from 'vitest';
+import { play } from '../testing/sites/play.ts';
+
+// The shortest scripts with which the simulation has shown a fault. A step is a site, an action, the amount that selects
+// its variant, and the seconds until the next step.
+
+const defaults = {
+  replicas: 1,
+  storageClass: 'fixed',
+  publishes: false,
+  operatorDelayMs: 2_000,
+  sharesNamespace: true,
+};
+
+const scripts = [
+  {
+    name: 'a standby finds the history of a promoted book that was recreated before its first check',
+    setup: { storageClass: 'rounding', hasBalances: true },
+    steps: [
+      ['standby', 'create the standby', 0.76, 20],
+      ['standby', 'delete the ownership record', 0, 20],
+      ['primary', 'lose the cluster, promote, and rebuild it', 0.78, 2],
+      ['standby', 'delete and reapply', 0, 7],
+      ['primary', 'switch over', 0.76, 0],
+      ['primary', 'rebuild the cluster', 0.52, 20],
+    ],
+  },
+  {
+    name: 'a takeover does not mistake a writer that has no backups yet for a stopped one',
+    setup: { replicas: 3, hasBalances: true },
+    steps: [
+      ['standby', 'create the standby', 0.32, 2],
+      ['primary', 'restore in place', 0.74, 50],
+      ['primary', 'lose the cluster, promote, and rebuild it', 0.92, 30],
+    ],
+  },
+] as const;
+
+test.for(scripts)('$name', { timeout: 120_000 }, async ({ setup, steps }) => {
+  const { record } = await play({
+    setup: { ...defaults, ...setup },
+    steps: steps.map(([at, action, amount, waitS]) => ({ at, action, amount, waitS })),
+  });
+  expect(record.failure, record.trace.join('\n')).toBeUndefined();
+});
