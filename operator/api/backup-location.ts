@@ -9,13 +9,13 @@ export function objectStoreUrl({ s3, azure, gcs }: Target = {}): string | undefi
   return gcs === undefined ? undefined : `gs://${gcs.bucket}/${gcs.prefix}`;
 }
 
-/** Whether two backup targets hold the same objects. Their credentials and regions may differ. */
+/** Identifies the objects of a backup target, whatever its credentials and region. */
+export function locationOf(target: Target = {}): string {
+  const endpoint = (target.s3 ?? target.azure ?? target.gcs)?.endpoint;
+  return JSON.stringify([endpoint, objectStoreUrl(target)?.replace(/\/+$/, ''), target.volume?.claimName]);
+}
+
+/** Whether two backup targets hold the same objects. */
 export function isSameLocation(one: Target, other: Target | undefined): boolean {
-  const locationOf = (target: Target = {}): string =>
-    JSON.stringify([
-      (target.s3 ?? target.azure ?? target.gcs)?.endpoint,
-      objectStoreUrl(target)?.replace(/\/+$/, ''),
-      target.volume?.claimName,
-    ]);
   return locationOf(one) === locationOf(other);
 }

@@ -4,7 +4,7 @@ export type { Gate, GateStatus } from './app-deployment-gates.ts';
 export { isWaiting, MAX_HISTORY, selectedVersionOf } from './app-deployment-release.ts';
 export * from './backup.ts';
 export { cloudBackupSecretKeys } from './backup-cloud-targets.ts';
-export { isSameLocation, objectStoreUrl } from './backup-location.ts';
+export { isSameLocation, locationOf, objectStoreUrl } from './backup-location.ts';
 export { type ConditionReasons, conditionReasons, type ReasonRow, type Severity } from './condition-reasons.ts';
 export { conditionSeverity } from './condition-severity.ts';
 export * from './fleet-selection.ts';

@@ -62,6 +62,7 @@ describe('the released format of', () => {
   hasFormats('leaderDirectives', leaderDirectives, {
     wanted: ['members', 3, '3'],
     backupLease: ['backup', 'spot-backup', 'spot-backup'],
+    backupLocation: ['backup-location', '[null,"s3://b/p",null]', '[null,"s3://b/p",null]'],
     isRecovered: ['recovered', true, 'true'],
     recoveredBy: ['recovered-by', 'u', 'u'],
     bootstrappedFrom: ['bootstrapped-from', 'u', 'u'],

@@ -53,6 +53,8 @@ export const leaderReport = codec({
 export const leaderDirectives = codec({
   wanted: field(quorumKeys.wanted, type.count()),
   backupLease: field(quorumKeys.backup, type.nonEmptyText),
+  /** Changes with the location of `spec.backup.target`, so that a stopping backup pod knows whether the book leaves. */
+  backupLocation: field('sluice.dev/backup-location', type.nonEmptyText),
   /** The order book started from the backups of another one, whose sequence numbers it issues again. */
   isRecovered: field('sluice.dev/recovered', type.marker),
   /** The UID of the earlier OrderBook that recovered the data on the volumes. Its timeline continues. */

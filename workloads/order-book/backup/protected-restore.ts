@@ -40,7 +40,7 @@ async function restoreReplacing(replaced: Archive, archive: Archive, limit: Limi
   const promotions = entry.promotions?.length ?? 0;
   const hasStopped = stoppedAt === (await replaced.contents()).end;
   const undone = await readSuccessors((entry.undone ?? []).map((folder) => replaced.other(folder)));
-  const isUnchecked = promotions > 0 && (undone.states.length === 0 || undone.isUnchecked);
+  const isUnchecked = promotions > 0 ? undone.states.length === 0 || undone.isUnchecked : entry.isLost === true;
   const unarchived = hasStopped && promotions === 0 ? undefined : { floor: entry.floor, promotions };
   const ending = { successors: undone.states, isUnchecked, unarchived };
   const { restored, warnings, details } = await previewRestoreInPlace(archive, limit, replaced, ending);
@@ -74,7 +74,8 @@ async function restoreAsNewBook(
   // Sequence numbers are comparable only within a timeline.
   const isLater = readable !== undefined && (readable.sequence > sequence || (isNewestInSource && !hasOneTimeline));
   const latest = isLater ? readable : undefined;
-  const isUnchecked = problem !== undefined || successors.isUnchecked;
+  const last = links.at(-1);
+  const isUnchecked = problem !== undefined || successors.isUnchecked || last?.entry.isLost === true;
   const unarchived = { floor, silentMs: nowMs - endMs };
   continueHistory(exchange, { latest, successors: successors.states, isUnchecked, unarchived });
 
@@ -84,6 +85,8 @@ async function restoreAsNewBook(
     const cause = `The newest state of ${source.description} cannot be restored: ${problem.message}`;
     report.push(`The commands after ${checked} could not be checked. ${UNCHECKED_ADVICE} ${cause}`);
   }
+  if (last?.entry.isLost === true)
+    report.push(`The order book of ${last.archive.description} may have continued elsewhere. ${UNCHECKED_ADVICE}`);
   for (const uid of later)
     report.push(`The history ${uid} has later backups, which were not checked. ${UNCHECKED_ADVICE}`);
   if (isLater)

@@ -85,7 +85,7 @@ export function explainConflict(observed: Effective, conflict: OwnershipConflict
     );
   if (lastTime === undefined && data !== 'Unrelated')
     choices.unshift(
-      'If it has backups but has lost its ownership record, a standby may have been promoted from it. If none was, delete this order book and its PersistentVolumeClaims, and restore that history with spec.bootstrap.recovery.',
+      'If it has backups, its order book has moved to another target, or a standby may have been promoted from it. If no later backups exist, delete this order book and its PersistentVolumeClaims, and restore that history with spec.bootstrap.recovery.',
     );
   const others = (conflict.others ?? []).map(
     (one) => `${posix.basename(one.folder)} (${one.lastTime ?? 'no backups'})`,

@@ -1,4 +1,4 @@
-import type { OrderBook } from '@sluice/api';
+import { locationOf, type OrderBook } from '@sluice/api';
 import { backupDirectives, backupName, bookRequests, leaderDirectives, type ValuesOf } from '@sluice/contract';
 import type { PlannedApply } from '@sluice/runtime';
 import { emptyLease } from '../../children/identity.ts';
@@ -72,6 +72,7 @@ export function memberSettings(book: EffectiveBook, { members }: Size): ValuesOf
   return {
     wanted: members,
     backupLease: spec.backup && backupName(metadata.name),
+    backupLocation: spec.backup && locationOf(spec.backup.target),
     // The user may remove `spec.bootstrap` afterward.
     isRecovered: (restoreFrom ?? status?.recovery) === undefined ? undefined : true,
     bootstrappedFrom: isBootstrapped ? (restoreFrom.uid ?? status?.recovery?.uid ?? 'unknown') : undefined,

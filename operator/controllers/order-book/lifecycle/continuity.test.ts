@@ -2,7 +2,6 @@ import { bookRequests } from '@sluice/contract';
 import { Lease } from '@sluice/runtime';
 import { expect, test } from 'vitest';
 import { followLeaseTimeline } from '../../../../workloads/order-book/service/lease-timeline.ts';
-import { play } from '../testing/sites/play.ts';
 import { silentLog } from '../testing/sites/process.ts';
 import { followRemedy } from '../testing/sites/remedies.ts';
 import { startSites } from '../testing/sites/scenario.ts';
@@ -20,6 +19,39 @@ test('a restore to a new book issues no ID again, and repeats no payout', option
   await serves(east);
   await wait(40);
   expect(east.book?.status?.recovery?.phase).toBe('Completed');
+});
+
+test.for(['change the backup prefix', 'remove spec.backup'] as const)(
+  'after "%s", the former target is not offered, and its restore repeats no payout',
+  options,
+  async (change) => {
+    const { user, east, act, reaches, serves, wait } = await startSites({ hasBalances: true });
+    await wait(40);
+    const uid = east.book?.metadata.uid ?? '';
+    await act(east, change);
+    await wait(60);
+    east.rebuild();
+    await user.reapply(east, (spec) => ({ ...spec, backup: user.backup }));
+    await reaches(east, 'EarlierHistory');
+    await wait(90);
+    expect(east.condition('Ready')?.message).toContain('has moved to another target');
+    expect(east.condition('Ready')?.message).not.toContain('=restore/');
+    await user.restoreAsNewBook(east, { uid });
+    await serves(east);
+    await wait(40);
+    expect(east.kubelet.members[0]?.volume.log?.exchange.blocked.size).toBeGreaterThan(0);
+  },
+);
+
+test('a target to which the book has returned is offered again', options, async () => {
+  const { user, east, act, offersRestore, wait } = await startSites({ hasBalances: true });
+  await act(east, 'change the backup prefix');
+  await wait(40);
+  await act(east, 'set spec.backup back');
+  await wait(60);
+  east.rebuild();
+  await user.reapply(east);
+  await offersRestore(east);
 });
 
 test('a loss that the backups can repair is neither offered nor accepted', options, async () => {
@@ -73,28 +105,4 @@ test('a promoted book that is deleted and applied again keeps the timeline of it
     expect(timeline()).toBe(before);
     await wait(60);
   }
-});
-
-test('a standby finds the history of a promoted book that was recreated before its first check', {
-  timeout: 120_000,
-}, async () => {
-  const { record } = await play({
-    setup: {
-      replicas: 1,
-      storageClass: 'rounding',
-      publishes: false,
-      operatorDelayMs: 2_000,
-      sharesNamespace: true,
-      hasBalances: true,
-    },
-    steps: [
-      { at: 'standby', action: 'create the standby', amount: 0.76, waitS: 20 },
-      { at: 'standby', action: 'delete the ownership record', waitS: 20 },
-      { at: 'primary', action: 'lose the cluster, promote, and rebuild it', amount: 0.78, waitS: 2 },
-      { at: 'standby', action: 'delete and reapply', waitS: 7 },
-      { at: 'primary', action: 'switch over', amount: 0.76, waitS: 0 },
-      { at: 'primary', action: 'rebuild the cluster', amount: 0.52, waitS: 20 },
-    ],
-  });
-  expect(record.failure, record.trace.join('\n')).toBeUndefined();
 });

@@ -101,6 +101,10 @@ export class FenceWatch {
     return lease && (lease.timeoutSeconds ?? 0);
   }
 
+  leave(): Promise<void> {
+    return this.writer.leave();
+  }
+
   /** Resolves to whether it checked for a new question. The caller must have read the questions before the call. */
   async check(questions: FenceQuestions): Promise<boolean> {
     const { lineage = [], checkRequests = [], stop, timeoutSeconds, close, mayUndo, knowsStandby } = questions;

@@ -35,7 +35,7 @@ export interface HistoryEntry {
   readonly stop?: { readonly id: string; readonly sequence: number; readonly hasEnded: boolean } | undefined;
   /** The recovery IDs of the standbys that have taken over. All but the holder of the fence were undone. */
   readonly promotions?: readonly string[] | undefined;
-  /** Set if the writer was or may have been replaced, although the history has no fence. */
+  /** Set if the history has no fence, but its writer may have been replaced, or has left this target. */
   readonly isLost?: true | undefined;
   /** The data directory of a standalone writer, and when it started unless it has shut down. */
   readonly copy?: { readonly id: string; readonly startedMs?: number };

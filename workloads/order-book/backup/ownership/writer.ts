@@ -27,10 +27,13 @@ export class RecordWriter {
   private rewrittenMs = Number.NEGATIVE_INFINITY;
   private heldUntilMs = Number.NEGATIVE_INFINITY;
   private releases = 0;
+  /** The order book may have run without this target until then, so only later backups are known to be complete. */
+  private absentUntilMs: number;
 
   constructor(archive: Archive, clock: Clock) {
     this.archive = archive;
     this.clock = clock;
+    this.absentUntilMs = clock.now();
   }
 
   /** Whether the last renewal is so recent that no successor can have started. */
@@ -44,23 +47,31 @@ export class RecordWriter {
     this.releases++;
   }
 
+  /** Records that the order book continues without this target, until a later process has caught up here again. */
+  async leave(): Promise<void> {
+    this.absentUntilMs = Number.POSITIVE_INFINITY;
+    await this.archive.fence.update((entry) => (isClaimed(entry) ? { isLost: true } : {}));
+  }
+
   /** Claims the history, records the timeout that the members enforce, and then acknowledges the standbys. */
   async maintain({ all }: Lineage, predecessor: string | undefined, timeoutSeconds: number | undefined): Promise<void> {
     const { archive, clock } = this;
     const hasStandby = all.some((one) => one.hasStandby);
     const canAcknowledge = hasStandby && timeoutSeconds !== undefined;
+    const range = all.some(({ entry }) => entry.isLost) ? await archive.range() : undefined;
+    const archivedMs = Date.parse(range?.toTime ?? '');
     let record = await archive.ownership.update((latest) =>
       claim(this.withLostEntries(latest, archive.ownership), archive.path, predecessor),
     );
     for (const { archive: history, entry, timeoutSeconds: recorded } of all.filter(({ holder }) => !holder)) {
       // An entry that has just been written again after a loss waits for the next check, which knows its standbys.
       if (entry.lease === undefined && entryOf(record, entry.folder).lease !== undefined) continue;
-      await history.fence.update(({ lease = { renewedMs: 0, timeoutSeconds: recorded }, standbys }) => ({
+      await history.fence.update(({ lease = { renewedMs: 0, timeoutSeconds: recorded }, standbys, isLost }) => ({
         lease: { ...lease, timeoutSeconds: hasStandby ? (timeoutSeconds ?? lease.timeoutSeconds) : undefined },
         standbys: standbys
           .filter(({ enrolledMs = clock.now() }) => clock.now() - enrolledMs <= RETIRED_MS)
           .map((one) => ({ ...one, isAcknowledged: isConfirmed(one) || (canAcknowledge && 'enrolledMs' in one) })),
-        isLost: undefined,
+        isLost: archivedMs >= this.absentUntilMs ? undefined : isLost,
       }));
       record = await archive.ownership.read();
     }

@@ -82,6 +82,8 @@ export class BackupService {
   /** The backup state that the Lease held when this process started. */
   private inherited: Backups | undefined;
   private members = noMembers;
+  /** The location of the backup target that the operator named when this process started. */
+  private location: string | undefined;
   /** The last check in the Lease. Its histories outlive the members' volumes. */
   private lastCheck: FenceCheck | undefined;
   private directives: ValuesOf<typeof backupDirectives> = backupDirectives.decode({});
@@ -145,6 +147,7 @@ export class BackupService {
       this.archiver?.close();
       // A full lease gives the next backup pod the most time to start.
       const renewal = this.renewLease().catch(() => undefined);
+      const departure = this.recordDeparture();
       // Do not fail the shutdown because the history is diverged or closed. A retry would not succeed either.
       await this.archiver
         ?.flush()
@@ -153,7 +156,7 @@ export class BackupService {
             hasCode(error, errors.backupDiverged, errors.backupFenced, errors.backupSuperseded) ||
             Promise.reject(error),
         );
-      await Promise.all([this.reportLast(), renewal]);
+      await Promise.all([this.reportLast(), renewal, departure]);
     },
   };
 
@@ -290,6 +293,7 @@ export class BackupService {
       ...(this.archiver !== undefined && backupAnnotations(archive.history, this.archiver.backups)),
     });
     this.members = await leases.members();
+    this.location ??= this.members.backupLocation;
     this.reportedMs = clock.monotonic();
     this.directives = backupDirectives.decode(annotations);
     const { requests = [], restoreCheck } = this.directives;
@@ -331,6 +335,17 @@ export class BackupService {
       this.renewedMs = clock.monotonic();
     } finally {
       for (const renewal of renewals) renewal.end(seconds);
+    }
+  }
+
+  /** If the order book continues without this target, a recovery from it must not assume that it has every withdrawal. */
+  private async recordDeparture(): Promise<void> {
+    const { leases, log } = this.options;
+    try {
+      if (this.location !== undefined && (await leases.members()).backupLocation !== this.location)
+        await this.fences.leave();
+    } catch (error) {
+      log.warn({ err: error }, 'cannot record whether the order book leaves its backup target');
     }
   }
 

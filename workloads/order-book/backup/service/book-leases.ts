@@ -39,6 +39,8 @@ export interface BookMembers extends LeaderReport, FenceQuestions {
   readonly fingerprints: readonly string[];
   /** Whether a member rejects commands until the fences have been checked. */
   readonly isMemberWaiting?: boolean;
+  /** See `leaderDirectives`. */
+  readonly backupLocation?: string | undefined;
 }
 
 const TIMEOUT_MS = 3_000;
@@ -75,6 +77,7 @@ export class BookLeases {
       wasReplaced: reports.some(({ fencedLocation }) => fencedLocation !== undefined),
       hasOwnData: reports.some(({ hasOwnData }) => hasOwnData === true),
       knowsStandby: reports.some(({ knowsStandby }) => knowsStandby === true),
+      backupLocation: directives.backupLocation,
       bootstrappedFrom: directives.bootstrappedFrom,
       stop: stopOf(reports, directives.pause),
       timeoutSeconds: enforcedTimeout(reports),

@@ -54,7 +54,12 @@ export function backupProgram(process: Process): Program {
   });
   return {
     isReady: () => service.readinessProblem === undefined,
-    stop: async () => service.stopStep.run(),
+    async stop() {
+      const isConnected = (): boolean => !site.isDown('target') && !site.isDown('api');
+      const wasConnected = isConnected();
+      await service.stopStep.run();
+      if (wasConnected && isConnected()) site.world.record.left(site, process.store);
+    },
     release: () => undefined,
   };
 }

@@ -63,6 +63,7 @@ export interface Environment {
     startedLog(site: Host, log: Log): void;
     backsUp(log: Log, folder: string): void;
     archived(log: Log, sequence: number, store: Store): void;
+    left(site: Host, store: Store): void;
     restored(site: Host, restore: Restore): void;
   };
   nextId(): string;

@@ -85,6 +85,12 @@ export class ClientRecord {
     this.lineages.ofLog(log)?.wallet.acknowledge(log, sequence, store);
   }
 
+  /** The backup pod of `store` has stopped, and no outage has disturbed that. */
+  left(site: Site, store: Store): void {
+    if (objectStoreUrl(site.book?.spec.backup?.target) === store.description || site.book === undefined) return;
+    this.lineages.ofSite(site)?.wallet.leaves(store);
+  }
+
   acceptedLoss(site: Site): void {
     this.acceptedLosses.add(site);
   }

@@ -39,7 +39,7 @@ const BID = { symbol: 'BTC-EUR', type: 'limit', postOnly: false, price: 80_000, 
  */
 export class Wallet {
   private readonly customers = new Map<string, Customer>();
-  /** For each backup target, the customers who were paid since the order book has moved to another one. */
+  /** For each backup target that the order book could not reach when it left, the customers who were paid since. */
   private readonly paidElsewhere = new Map<string, Customer[]>();
   private unacknowledged: { readonly session: Session; readonly customer: Customer; readonly payout: Payout }[] = [];
 
@@ -69,7 +69,12 @@ export class Wallet {
     this.paidElsewhere.set(store.description, []);
   }
 
-  /** The user recovers from `store`. If the order book has left that, nothing there can show the later payouts. */
+  /** The backup pod could reach `store` while the order book left it. */
+  leaves({ description }: Store): void {
+    this.paidElsewhere.delete(description);
+  }
+
+  /** The user recovers from `store`. If the order book left that unseen, nothing there can show the later payouts. */
   returnsTo({ description }: Store): void {
     for (const customer of this.paidElsewhere.get(description.replace(REPLICA_BUCKET, BUCKET)) ?? [])
       customer.payout = undefined;
