@@ -8,10 +8,10 @@ import { newestReadable } from './newest-readable.ts';
 import { isClaimed } from './ownership/record.ts';
 import { type Link, successionOf } from './ownership/succession.ts';
 import { isoOf } from './range.ts';
-import { fundedAccounts, type ReplacedState } from './replaced-state.ts';
+import type { ReplacedState } from './replaced-state.ts';
 import { type Restored, restore } from './restore.ts';
 import { previewRestoreInPlace } from './restore-in-place.ts';
-import { type Remedies, restoreDetails, restoreWarnings } from './restore-warnings.ts';
+import { type Remedies, restoreDetails, restoreWarnings, uncheckedAccounts } from './restore-warnings.ts';
 
 export interface RestoreRequest extends Limit {
   /** For a restore in place, the history that the order book leaves. */
@@ -148,12 +148,5 @@ async function surveyName(source: Archive, links: readonly Link[]) {
 function describe(exchange: Exchange, undone: readonly ReplacedState[], isUnchecked: boolean, remedies?: Remedies) {
   const lines =
     undone.length === 0 ? [] : [...restoreWarnings(exchange, undone, remedies), ...restoreDetails(exchange, undone)];
-  if (!isUnchecked || !exchange.ledger.isOn) return lines;
-  return [
-    ...lines,
-    'Some undone withdrawals cannot be read from this backup target, so all funded accounts are blocked. Send the transfers again with their original IDs and "final":false, and then unblock the accounts.',
-    ...fundedAccounts(exchange)
-      .sort()
-      .map((account) => `Blocked account: ${account}`),
-  ];
+  return isUnchecked ? [...lines, ...uncheckedAccounts(exchange)] : lines;
 }

@@ -4,7 +4,7 @@ import type { Transfer } from '../exchange/ledger/commands.ts';
 import { TRANSFER_IDS_KEPT } from '../exchange/ledger/transfer-ids.ts';
 import { TRANSFERS_KEPT } from '../exchange/ledger/transfers.ts';
 import { CONTINUOUS } from '../matching/book.ts';
-import { type ReplacedState, type UndoneTransfers, undoneTransfers } from './replaced-state.ts';
+import { fundedAccounts, type ReplacedState, type UndoneTransfers, undoneTransfers } from './replaced-state.ts';
 
 /** The maximum length of the names in one warning. */
 const MAX_LIST_LENGTH = 200;
@@ -24,6 +24,17 @@ export const STANDALONE_REMEDIES: Remedies = {
   unblock: 'send {"on":false} to PUT /v1/accounts/<account>/kill-switch as an administrator',
   resume: 'send {"phase":"continuous"} to PUT /v1/symbols/<symbol>/phase as an administrator',
 };
+
+/** Reports the accounts that `continueHistory` blocks if it cannot check the later withdrawals. */
+export function uncheckedAccounts(restored: Exchange): string[] {
+  if (!restored.ledger.isOn) return [];
+  return [
+    'Some undone withdrawals cannot be read from this backup target, so all funded accounts are blocked. Send the transfers again with their original IDs and "final":false, and then unblock the accounts.',
+    ...fundedAccounts(restored)
+      .sort()
+      .map((account) => `Blocked account: ${account}`),
+  ];
+}
 
 /**
  * Returns what a user must know before `restored` replaces the `undone` states, most serious first: at most six warnings of under

@@ -34,6 +34,15 @@ const scripts = [
       ['primary', 'lose the cluster, promote, and rebuild it', 0.92, 30],
     ],
   },
+  {
+    name: 'a promotion from a target that the primary has left repeats no payout',
+    setup: { storageClass: 'offline', sharesNamespace: false, hasBalances: true },
+    steps: [
+      ['standby', 'create the standby', 0.64, 2],
+      ['primary', 'change the backup prefix', 0.29, 30],
+      ['primary', 'rebuild the cluster', 0.12, 7],
+    ],
+  },
 ] as const;
 
 test.for(scripts)('$name', { timeout: 120_000 }, async ({ setup, steps }) => {

@@ -11,6 +11,7 @@ import { isClaimed } from '../ownership/record.ts';
 import type { Follower } from '../ownership/succession.ts';
 import { resultOf } from '../recover.ts';
 import { ContinuousRestore, type Restored } from '../restore.ts';
+import { uncheckedAccounts } from '../restore-warnings.ts';
 import { type Problem, problemOf } from '../service/lease-report.ts';
 import { findPrimary, type Primary } from './primary.ts';
 import type { ReportStandby, StandbyDirectives } from './standby-lease.ts';
@@ -165,8 +166,10 @@ export class Standby {
     const unarchived = await recordPromotion(this.options, primary, lastArchived, isOrderly);
     // An order book that was restored from the source may have claimed it before the record named this one.
     if ((await this.findPrimary({ isPromotionRequested: true })).unfenced.length > 0) return undefined;
-    continueHistory(restored.exchange, { unarchived });
-    return { ...restored, history: source.history, sequence: lastArchived };
+    const isUnchecked = open.at(-1)?.entry.isLost === true;
+    continueHistory(restored.exchange, { unarchived, isUnchecked });
+    const report = isUnchecked ? uncheckedAccounts(restored.exchange) : [];
+    return { ...restored, history: source.history, sequence: lastArchived, report };
   }
 
   private async report(): Promise<StandbyDirectives> {
