@@ -2,11 +2,11 @@ import { execFile } from 'node:child_process';
 import { generateKeyPairSync, randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { get } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { eventually, HopelessError } from '@sluice/runtime/clock';
+import { statusOf } from '../http-request.ts';
 import { type ControlPlaneBinaries, controlPlaneBinaries, kubernetesMinor } from './binaries.ts';
 import { freePorts } from './free-ports.ts';
 import { type ServerProcess, startServer } from './server-process.ts';
@@ -206,14 +206,7 @@ async function isReady(setting: Setting): Promise<boolean> {
   if (!existsSync(authorityOf(setting))) return false;
   const ca = await readFile(authorityOf(setting));
   const headers = { authorization: `Bearer ${setting.token}` };
-  return new Promise((settle) => {
-    const request = get(`${serverOf(setting)}/readyz`, { ca, headers, timeout: 2000, agent: false }, (response) => {
-      response.resume();
-      settle(response.statusCode === 200);
-    });
-    request.on('timeout', () => request.destroy());
-    request.on('error', () => settle(false));
-  });
+  return (await statusOf(`${serverOf(setting)}/readyz`, { ca, headers, timeout: 2_000 })) === 200;
 }
 
 async function installCrds(kubectl: ControlPlane['kubectl'], paths: readonly string[]): Promise<void> {

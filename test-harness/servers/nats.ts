@@ -1,8 +1,8 @@
 import { writeFile } from 'node:fs/promises';
-import { get } from 'node:http';
 import { join } from 'node:path';
 import { ensureBinaries } from '../../hack/local/cluster/from-source/binaries.ts';
 import { freePorts } from '../control-plane/free-ports.ts';
+import { statusOf } from '../http-request.ts';
 import type { ServerTlsFiles } from './certificate-authority.ts';
 import { type BrokerServer, startBroker } from './server.ts';
 
@@ -35,7 +35,7 @@ export async function startNats(count = 1, settings: readonly string[] = []): Pr
         await writeFile(file, `${config(directory).join('\n')}\n`);
         return [program, '--config', file];
       },
-      ready: () => healthy(monitor),
+      ready: async () => (await statusOf(`http://127.0.0.1:${monitor}/healthz`, { timeout: 1_000 })) === 200,
     });
   });
   return Promise.all(servers);
@@ -47,15 +47,4 @@ export async function startMutualTlsNats({ certFile, keyFile, clientCaFile }: Se
   const [server] = await startNats(1, [tls]);
   if (server === undefined) throw new Error('no NATS server was started');
   return server;
-}
-
-function healthy(port: number): Promise<boolean> {
-  return new Promise((resolve) => {
-    const request = get(`http://127.0.0.1:${port}/healthz`, { timeout: 1_000 }, (response) => {
-      response.resume();
-      resolve(response.statusCode === 200);
-    });
-    request.on('timeout', () => request.destroy());
-    request.on('error', () => resolve(false));
-  });
 }

@@ -1,5 +1,5 @@
-import { get } from 'node:http';
 import { eventually, type KubeClient, type KubeObject, Service } from '@sluice/runtime';
+import { statusOf } from '../../../test-harness/http-request.ts';
 
 /** Label on the Services that this module creates. */
 export const exposedLabel = { 'made-by': 'test' } as const;
@@ -13,7 +13,8 @@ export async function exposeAt(client: KubeClient, namespace: string, app: strin
   // Require several consecutive responses, because each may be routed through a different node.
   let successes = 0;
   await eventually(`${app} at port ${nodePort}`, { limitMs: 120_000 }, async () => {
-    successes = (await respondsAt(nodePort)) ? successes + 1 : 0;
+    const status = await statusOf(`http://127.0.0.1:${nodePort}/`, { timeout: 2_000 });
+    successes = status === 200 ? successes + 1 : 0;
     return successes >= 5;
   });
 }
@@ -45,16 +46,4 @@ export async function openPort(client: KubeClient, options: OpenPort): Promise<v
     spec: { type: 'NodePort', selector, ports: [{ port: 8080, targetPort, nodePort }] },
   };
   await client.apply(Service, object, { fieldManager: 'test' });
-}
-
-function respondsAt(port: number): Promise<boolean> {
-  return new Promise((settle) => {
-    const address = `http://127.0.0.1:${port}/`;
-    const request = get(address, { agent: false, timeout: 2000 }, (response) => {
-      response.resume();
-      response.once('end', () => settle(response.statusCode === 200));
-    });
-    request.once('timeout', () => request.destroy(new Error('request timed out')));
-    request.once('error', () => settle(false));
-  });
 }

@@ -1,4 +1,4 @@
-import { get } from 'node:http';
+import { sendRequest } from '../../../test-harness/http-request.ts';
 import { gateway } from './install.ts';
 
 export interface Answer {
@@ -12,19 +12,9 @@ export interface Answer {
 
 /** Sends a GET request for `host` and `path` to the Gateway over a new connection. Never rejects. */
 export function ask(host: string, headers: Readonly<Record<string, string>> = {}, path = '/'): Promise<Answer> {
-  return new Promise((settle) => {
-    const how = { port: gateway.port, path, agent: false, timeout: 20_000 } as const;
-    const request = get({ ...how, headers: { host, ...headers } }, (response) => {
-      let body = '';
-      response.setEncoding('utf8').on('data', (chunk: string) => {
-        body += chunk;
-      });
-      const cookies = response.headers['set-cookie'] ?? [];
-      response.once('close', () =>
-        settle({ status: response.complete ? (response.statusCode ?? 0) : 0, body, cookies }),
-      );
-    });
-    request.once('timeout', () => request.destroy(new Error('timeout')));
-    request.once('error', ({ message }) => settle({ status: 0, body: message, cookies: [] }));
-  });
+  const options = { path, agent: false, timeout: 20_000, headers: { host, ...headers } };
+  return sendRequest(`http://localhost:${gateway.port}`, options).then(
+    ({ status, body, headers: received }) => ({ status, body, cookies: received['set-cookie'] ?? [] }),
+    ({ message }: Error) => ({ status: 0, body: message, cookies: [] }),
+  );
 }

@@ -1,9 +1,9 @@
 /** The clients of one cell of `compareGateways`. They never retry, and record what they saw. */
 import { once } from 'node:events';
-import { Agent, get } from 'node:http';
-import { text } from 'node:stream/consumers';
+import { Agent } from 'node:http';
 import { setTimeout as pause } from 'node:timers/promises';
 import { WebSocket } from 'ws';
+import { sendRequest } from '../../../test-harness/http-request.ts';
 
 /** A busy machine may respond late, whereas a deleted pod never responds. */
 const TIMEOUT_MS = 20_000;
@@ -28,17 +28,11 @@ export class CellClients {
   }
 
   /** Resolves to the version that responded. By default, the request has its own connection. */
-  request(agent: Agent | false = false): Promise<string> {
-    const { port, headers } = this;
-    return new Promise((resolve, reject) => {
-      get({ host: '127.0.0.1', port, headers, agent, signal: AbortSignal.timeout(TIMEOUT_MS) }, (response) => {
-        const { statusCode } = response;
-        text(response).then(
-          (body) => (statusCode === 200 ? resolve(body) : reject(new Error(`${statusCode} ${body.slice(0, 120)}`))),
-          reject,
-        );
-      }).on('error', reject);
-    });
+  async request(agent: Agent | false = false): Promise<string> {
+    const options = { headers: this.headers, agent, signal: AbortSignal.timeout(TIMEOUT_MS) };
+    const { status, body } = await sendRequest(`http://127.0.0.1:${this.port}`, options);
+    if (status !== 200) throw new Error(`${status} ${body.slice(0, 120)}`);
+    return body;
   }
 
   /** Sends a request `pauseMs` after each response until `isOver`, on one connection if `keepAlive` is set. */

@@ -1,12 +1,11 @@
 import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
-import { request } from 'node:http';
 import { type AddressInfo, createServer, type Server } from 'node:net';
 import { join } from 'node:path';
-import { json } from 'node:stream/consumers';
 import { connectOrders, type Order, type OrderClient } from '../../../workloads/order-book/api/binary/client.ts';
 import { errorOf } from '../../../workloads/order-book/api/binary/codes.ts';
 import { BookProcess } from '../../../workloads/order-book/testing/book-process.ts';
+import { sendRequest } from '../../http-request.ts';
 
 /** The heap that Node.js gives itself in a container with the default memory limit. */
 export const HEAP_MB = 256;
@@ -86,9 +85,9 @@ export class LimitedBook {
   /** Sends a PUT request over the admin socket. */
   async administer(path: string, body: object): Promise<Body> {
     const headers = { 'content-type': 'application/json' };
-    const sent = request({ socketPath: this.adminSocket, method: 'PUT', path, headers }).end(JSON.stringify(body));
-    const [response] = await once(sent, 'response');
-    return this.noted((await json(response)) as Body);
+    const options = { socketPath: this.adminSocket, method: 'PUT', headers, body: JSON.stringify(body) };
+    const response = await sendRequest(`http://localhost${path}`, options);
+    return this.noted(JSON.parse(response.body));
   }
 
   /** The number of trades that the book has made. */

@@ -1,5 +1,7 @@
-import { Agent as PlainAgent, request as requestPlain } from 'node:http';
-import { request as requestTls, Agent as TlsAgent } from 'node:https';
+import { Agent as PlainAgent } from 'node:http';
+import { Agent as TlsAgent } from 'node:https';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { sendRequest } from '../../http-request.ts';
 import { type FlowStep, orderFlow } from './order-flow.ts';
 
 export interface OrderLoadOptions {
@@ -13,8 +15,6 @@ export interface OrderLoadOptions {
   readonly connections?: number;
   /** How long each connection waits between a response and its next command, in ms. Default 0. */
   readonly pauseMs?: number;
-  /** The same seed sends the same commands. Default 1. */
-  readonly seed?: number;
   /** Distinguishes the client order ids of this run from those of earlier ones. Default: from the clock. */
   readonly run?: string;
   /** How long one command is retried during an outage, in ms. Default 120,000. */
@@ -51,8 +51,6 @@ export interface OrderLoadFigures {
   readonly retried: number;
   /** Number of commands abandoned after `timeoutMs`. */
   readonly failed: number;
-  readonly seconds: number;
-  readonly perSecond: number;
 }
 
 interface LoadResponse {
@@ -67,22 +65,18 @@ interface LoadResponse {
  * rejects because of a network error.
  */
 export async function runOrderLoad(options: OrderLoadOptions): Promise<OrderLoadFigures> {
-  const { connections = 8, seed = 1, pauseMs = 0, commands, signal } = options;
+  const { connections = 8, pauseMs = 0, commands, signal } = options;
   const run = options.run ?? Date.now().toString(36);
   const counts = { acknowledged: 0, orders: 0, trades: 0, rejected: 0, retried: 0, failed: 0 };
-  const started = performance.now();
-  const ends = { keepAlive: true, maxSockets: connections };
-  const isTls = options.url.startsWith('https:');
-  const agent = isTls
-    ? new TlsAgent({ ...ends, ...(options.ca !== undefined && { ca: options.ca }) })
-    : new PlainAgent(ends);
+  const pool = { keepAlive: true, maxSockets: connections };
+  const agent = options.url.startsWith('https:') ? new TlsAgent({ ...pool, ca: options.ca }) : new PlainAgent(pool);
   let left = commands;
 
   async function connection(index: number): Promise<void> {
     const ids = new Map<number, string>();
     const account = `load-${index}`;
     const client = createClient(options, agent, account, () => counts.retried++);
-    for (const step of orderFlow(seed * 1_000 + index)) {
+    for (const step of orderFlow(1_000 + index)) {
       if (left <= 0 || signal?.aborted === true) return;
       const id = ids.get(step.ref);
       if (step.action !== 'place' && id === undefined) continue;
@@ -104,14 +98,13 @@ export async function runOrderLoad(options: OrderLoadOptions): Promise<OrderLoad
         }
       }
       if (step.action === 'cancel') ids.delete(step.ref);
-      if (pauseMs > 0) await new Promise((resolve) => setTimeout(resolve, pauseMs));
+      if (pauseMs > 0) await sleep(pauseMs);
     }
   }
 
   await Promise.all(Array.from({ length: connections }, (_, index) => connection(index)));
   agent.destroy();
-  const seconds = (performance.now() - started) / 1_000;
-  return { ...counts, seconds, perSecond: Math.round((counts.acknowledged + counts.rejected) / seconds) };
+  return counts;
 }
 
 interface Call {
@@ -143,7 +136,7 @@ function createClient(
     for (;;) {
       let waitMs = 200;
       try {
-        const reply = await send(url, agent, call, { 'sluice-account': account });
+        const reply = await send(url, agent, call, account);
         if (reply.status !== 429 && reply.status < 500) return reply;
         waitMs = Math.max(50, reply.retryAfterMs);
       } catch {
@@ -152,48 +145,21 @@ function createClient(
       }
       if (signal?.aborted === true || performance.now() + waitMs > deadline) return undefined;
       onRetry();
-      await new Promise((resolve) => setTimeout(resolve, waitMs));
+      await sleep(waitMs);
     }
   };
 }
 
-function send(
-  url: string,
-  agent: PlainAgent,
-  { method, path, body }: Call,
-  headers: Record<string, string>,
-): Promise<LoadResponse> {
-  return new Promise((resolve, reject) => {
-    const text = body === undefined ? undefined : JSON.stringify(body);
-    const request = agent instanceof TlsAgent ? requestTls : requestPlain;
-    const outgoing = request(
-      `${url}${path}`,
-      {
-        method,
-        agent,
-        timeout: 5_000,
-        headers:
-          text === undefined
-            ? headers
-            : { ...headers, 'content-type': 'application/json', 'content-length': Buffer.byteLength(text) },
-      },
-      (response) => {
-        const chunks: Buffer[] = [];
-        response.on('data', (chunk: Buffer) => chunks.push(chunk));
-        response.on('error', reject);
-        response.on('end', () => {
-          const { statusCode: status = 0, headers: responseHeaders } = response;
-          const retryAfterMs = Number(responseHeaders['retry-after'] ?? 0) * 1_000;
-          try {
-            resolve({ status, retryAfterMs, body: JSON.parse(Buffer.concat(chunks).toString()) });
-          } catch (error) {
-            reject(error);
-          }
-        });
-      },
-    );
-    outgoing.on('timeout', () => outgoing.destroy(new Error('no response from the order book within 5 s')));
-    outgoing.on('error', reject);
-    outgoing.end(text);
+async function send(url: string, agent: PlainAgent, call: Call, account: string): Promise<LoadResponse> {
+  const body = JSON.stringify(call.body);
+  const headers = { 'sluice-account': account, ...(call.body && { 'content-type': 'application/json' }) };
+  const response = await sendRequest(`${url}${call.path}`, {
+    method: call.method,
+    headers,
+    body,
+    agent,
+    timeout: 5_000,
   });
+  const retryAfterMs = Number(response.headers['retry-after'] ?? 0) * 1_000;
+  return { status: response.status, retryAfterMs, body: JSON.parse(response.body) };
 }

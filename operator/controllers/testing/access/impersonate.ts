@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
-import { Agent, request } from 'node:https';
+import { Agent } from 'node:https';
 import { parse } from 'yaml';
+import { sendRequest } from '../../../../test-harness/http-request.ts';
 
 /** A dry-run request, which the API server validates like any other but does not persist. */
 export interface Attempt {
@@ -40,19 +41,8 @@ export async function impersonator(kubeconfig: string): Promise<{ readonly attem
       'impersonate-group': ['system:masters', ...groups],
       'content-type': method === 'PATCH' ? 'application/merge-patch+json' : 'application/json',
     };
-    const { status, text } = await new Promise<{ status: number; text: string }>((resolve, reject) => {
-      const sent = request(
-        `${server}${path}?dryRun=All`,
-        { method, headers, agent, timeout: 10_000 },
-        async (answer) => {
-          const chunks = await answer.toArray();
-          resolve({ status: answer.statusCode ?? 0, text: Buffer.concat(chunks).toString() });
-        },
-      );
-      sent.once('error', reject);
-      sent.once('timeout', () => sent.destroy(new Error(`no response to ${method} ${path}`)));
-      sent.end(body === undefined ? undefined : JSON.stringify(body));
-    });
+    const options = { method, headers, agent, timeout: 10_000, body: JSON.stringify(body) };
+    const { status, body: text } = await sendRequest(`${server}${path}?dryRun=All`, options);
     if (status < 300) return undefined;
     const [, said] =
       /ValidatingAdmissionPolicy '[^']+' with binding '[^']+' denied request: (.*)/s.exec(

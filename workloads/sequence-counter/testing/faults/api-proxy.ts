@@ -1,13 +1,13 @@
 import { once } from 'node:events';
 import { writeFile } from 'node:fs/promises';
-import type { IncomingMessage } from 'node:http';
 import { createServer, type Http2ServerRequest } from 'node:http2';
-import { Agent, request } from 'node:https';
+import { Agent } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Credentials } from '@sluice/runtime/kube';
 import { type FaultProxy, startFaultProxy } from '../../../../operator/runtime/testing/fault-proxy.ts';
+import { sendRequest } from '../../../../test-harness/http-request.ts';
 
 /**
  * A fault that the proxy injects into requests. With `late`, a write is applied after its client has timed out. With
@@ -45,11 +45,8 @@ export async function startApiProxy(credentials: Credentials, kubeconfig: string
   const headers = { authorization: (await credentials.authorization()) ?? '', 'content-type': 'application/json' };
   const lastReads = new Map<string, ProxyResponse>();
 
-  async function forward({ method, url }: Http2ServerRequest, body: string): Promise<ProxyResponse> {
-    const response = await new Promise<IncomingMessage>((resolve, reject) => {
-      request(`${credentials.server}${url}`, { method, agent, headers }, resolve).on('error', reject).end(body);
-    });
-    return { status: response.statusCode ?? 0, body: await text(response) };
+  function forward({ method, url }: Http2ServerRequest, body: string): Promise<ProxyResponse> {
+    return sendRequest(`${credentials.server}${url}`, { method, agent, headers, body });
   }
 
   async function read(incoming: Http2ServerRequest): Promise<ProxyResponse> {

@@ -1,8 +1,7 @@
 import { randomUUID } from 'node:crypto';
-import { type IncomingMessage, request } from 'node:http';
-import { json } from 'node:stream/consumers';
 import { setTimeout as pause } from 'node:timers/promises';
 import { eventually } from '@sluice/runtime';
+import { sendRequest } from '../../../../test-harness/http-request.ts';
 import { counterErrors } from '../../errors.ts';
 import type { Observation } from '../load/checkers.ts';
 
@@ -109,16 +108,12 @@ export class SteadyLoad {
       prefer: 'return=minimal',
       ...(key !== undefined && { 'idempotency-key': key }),
     };
-    const options = { method: 'POST', headers, signal: AbortSignal.timeout(TIMEOUT_MS) };
+    const body = JSON.stringify({ count: this.options.count });
+    const options = { method: 'POST', headers, body, signal: AbortSignal.timeout(TIMEOUT_MS) };
     const sentAt = performance.now();
     try {
-      // Avoid `fetch`, which would use more CPU than the replicas do.
-      const result = await new Promise<IncomingMessage>((resolve, reject) => {
-        request(`${url}/v1/next`, options, resolve)
-          .on('error', reject)
-          .end(JSON.stringify({ count: this.options.count }));
-      });
-      const { ranges, code } = (await json(result)) as { ranges?: readonly IssuedRange[]; code?: string };
+      const response = await sendRequest(`${url}/v1/next`, options);
+      const { ranges, code } = JSON.parse(response.body) as { ranges?: readonly IssuedRange[]; code?: string };
       if (code === counterErrors.ledgerRegressed.code) this.regressedAt = Math.max(this.regressedAt, sentAt);
       return ranges;
     } catch {

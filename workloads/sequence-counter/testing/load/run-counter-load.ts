@@ -1,6 +1,8 @@
 import { randomUUID } from 'node:crypto';
-import { Agent as PlainAgent, request as requestPlain } from 'node:http';
-import { request as requestTls, Agent as TlsAgent } from 'node:https';
+import { Agent as PlainAgent } from 'node:http';
+import { Agent as TlsAgent } from 'node:https';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { sendRequest } from '../../../../test-harness/http-request.ts';
 import { countDuplicates, countMissing, findInversions, type Observation } from './checkers.ts';
 
 export interface CounterLoadOptions {
@@ -21,8 +23,6 @@ export interface CounterLoadOptions {
   readonly keyed?: boolean;
   /** How long each client waits between a response and its next request. Default 0. */
   readonly pauseMs?: number;
-  /** How long in ms the load may go without a successful response before it fails. Default 120 s. */
-  readonly timeoutMs?: number;
   /** Stops the load early when it is aborted. The results so far are returned. */
   readonly signal?: AbortSignal;
   /** Called with the index of each number before it is requested. The client waits for the result, and a rejection ends the load. */
@@ -49,8 +49,6 @@ export interface CounterLoadFigures extends CounterLoadProgress {
    * clients.
    */
   readonly missing: number;
-  readonly perSecond: number;
-  readonly seconds: number;
   /**
    * The longest time in ms between two successful responses across all clients, which is the outage that they observed.
    */
@@ -59,24 +57,21 @@ export interface CounterLoadFigures extends CounterLoadProgress {
 
 const RETRY_MS = 50;
 const REQUEST_TIMEOUT_MS = 10_000;
+const MAX_SILENCE_MS = 120_000;
 
 /**
  * Requests numbers from several concurrent clients, retrying failures, and checks the results for duplicates. Rejects
- * on a 4xx response, except for a 401 if `token` is set, and when no request has succeeded for `timeoutMs`.
+ * on a 4xx response, except for a 401 if `token` is set, and when no request has succeeded for two minutes.
  */
 export async function runCounterLoad(options: CounterLoadOptions): Promise<CounterLoadFigures> {
-  const { numbers, clients, signal, onProgress, pauseMs = 0, timeoutMs = 120_000 } = options;
+  const { numbers, clients, signal, onProgress, pauseMs = 0 } = options;
   const urls = [options.baseUrl].flat();
   const pool = { keepAlive: true, maxSockets: clients };
-  const agents: Agents = {
-    plain: new PlainAgent(pool),
-    tls: new TlsAgent({ ...pool, ...(options.ca !== undefined && { ca: options.ca }) }),
-  };
+  const agent = urls[0]?.startsWith('https:') ? new TlsAgent({ ...pool, ca: options.ca }) : new PlainAgent(pool);
   const observations: Observation[] = [];
-  const startedAt = performance.now();
   let claimed = 0;
   let retried = 0;
-  let lastResponseAt = startedAt;
+  let lastResponseAt = performance.now();
   let longestSilenceMs = 0;
   let failure: unknown;
   const isStopped = (): boolean => failure !== undefined || signal?.aborted === true;
@@ -95,7 +90,7 @@ export async function runCounterLoad(options: CounterLoadOptions): Promise<Count
         const value = await takeOne(
           `${urls[turn % urls.length]}/v1/next`,
           { token, key, counter: options.counter },
-          agents,
+          agent,
         );
         const end = performance.now();
         if (value === 'unauthorized') {
@@ -109,13 +104,13 @@ export async function runCounterLoad(options: CounterLoadOptions): Promise<Count
           break;
         }
         if (isStopped()) return;
-        if (end - lastResponseAt > timeoutMs)
-          throw new Error(`The counter has not issued a number for ${timeoutMs / 1000} s.`);
+        if (end - lastResponseAt > MAX_SILENCE_MS)
+          throw new Error(`The counter has not issued a number for ${MAX_SILENCE_MS / 1000} s.`);
         retried += 1;
         turn += 1;
-        await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
+        await sleep(RETRY_MS);
       }
-      if (pauseMs > 0) await new Promise((resolve) => setTimeout(resolve, pauseMs));
+      if (pauseMs > 0) await sleep(pauseMs);
     }
   }
 
@@ -130,11 +125,9 @@ export async function runCounterLoad(options: CounterLoadOptions): Promise<Count
     );
   } finally {
     clearInterval(progress);
-    agents.plain.destroy();
-    agents.tls.destroy();
+    agent.destroy();
   }
   if (failure !== undefined) throw failure;
-  const seconds = (performance.now() - startedAt) / 1000;
   const answers = observations.length;
   onProgress?.({ answers, retried });
   return {
@@ -143,8 +136,6 @@ export async function runCounterLoad(options: CounterLoadOptions): Promise<Count
     duplicates: countDuplicates(observations),
     missing: countMissing(observations),
     inverted: findInversions(observations).length > 0,
-    perSecond: Math.round(answers / seconds),
-    seconds,
     longestSilenceMs: Math.round(longestSilenceMs),
   };
 }
@@ -156,53 +147,19 @@ export async function runCounterLoad(options: CounterLoadOptions): Promise<Count
 async function takeOne(
   url: string,
   { token, key, counter }: Readonly<Record<'token' | 'key' | 'counter', string | undefined>>,
-  agents: Agents,
+  agent: PlainAgent,
 ): Promise<bigint | 'unauthorized' | undefined> {
-  let result: HttpResponse;
-  try {
-    const headers = {
-      'content-type': 'application/json',
-      ...(token !== undefined && { authorization: `Bearer ${token}` }),
-      ...(key !== undefined && { 'idempotency-key': key, prefer: 'handling=lenient' }),
-    };
-    const body = JSON.stringify(counter === undefined ? {} : { counter });
-    result = await post(url, headers, body, agents);
-  } catch {
-    return undefined;
-  }
-  const { status, text } = result;
-  if (status >= 500) return undefined;
+  const headers = {
+    'content-type': 'application/json',
+    ...(token !== undefined && { authorization: `Bearer ${token}` }),
+    ...(key !== undefined && { 'idempotency-key': key, prefer: 'handling=lenient' }),
+  };
+  const request = { method: 'POST', headers, body: JSON.stringify({ counter }), agent, timeout: REQUEST_TIMEOUT_MS };
+  const response = await sendRequest(url, request).catch(() => undefined);
+  if (response === undefined || response.status >= 500) return undefined;
+  const { status, body } = response;
   if (status === 401) return 'unauthorized';
-  if (status >= 300) throw new Error(`${url} responded with status ${status}: ${text.slice(0, 300)}`);
-  const { value } = JSON.parse(text) as { value: string };
+  if (status >= 300) throw new Error(`${url} responded with status ${status}: ${body.slice(0, 300)}`);
+  const { value } = JSON.parse(body) as { value: string };
   return BigInt(value);
-}
-
-interface HttpResponse {
-  readonly status: number;
-  readonly text: string;
-}
-
-type Headers = Readonly<Record<string, string>>;
-
-interface Agents {
-  readonly plain: PlainAgent;
-  readonly tls: TlsAgent;
-}
-
-/** Does not use `fetch`, which accepts no CA certificates and needs several times the CPU for each request. */
-function post(url: string, headers: Headers, body: string, { plain, tls }: Agents): Promise<HttpResponse> {
-  const [request, agent] = url.startsWith('https:') ? [requestTls, tls] : [requestPlain, plain];
-  return new Promise((resolve, reject) => {
-    const outgoing = request(url, { method: 'POST', agent, headers }, (response) => {
-      const chunks: Buffer[] = [];
-      response.on('data', (chunk: Buffer) => chunks.push(chunk));
-      response.on('error', reject);
-      response.on('end', () => resolve({ status: response.statusCode ?? 0, text: Buffer.concat(chunks).toString() }));
-    });
-    const timer = setTimeout(() => outgoing.destroy(new Error('timeout')), REQUEST_TIMEOUT_MS);
-    outgoing.once('close', () => clearTimeout(timer));
-    outgoing.on('error', reject);
-    outgoing.end(body);
-  });
 }

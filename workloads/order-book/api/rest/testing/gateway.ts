@@ -1,10 +1,10 @@
 import { mkdtempSync, rmSync } from 'node:fs';
-import { request as httpRequest } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { AuthConfig } from '@sluice/kit';
 import { type Clock, systemClock } from '@sluice/runtime/clock';
 import { createLogger } from '@sluice/runtime/telemetry';
+import { type HttpRequest, sendRequest } from '../../../../../test-harness/http-request.ts';
 import type { Disk } from '../../../log/journal/disk.ts';
 import { type BookService, type BookServiceOptions, startBook } from '../../../service/book-service.ts';
 import type { AccountLimits, BookConfig } from '../../../service/symbols.ts';
@@ -140,31 +140,8 @@ export class Gateway {
   };
 }
 
-interface SocketRequest {
-  readonly method: string;
-  readonly headers: Record<string, string>;
-  readonly body?: string | Buffer;
-}
-
 /** The equivalent of `fetch` over a Unix socket. */
-function fetchOverSocket(
-  socketPath: string,
-  path: string,
-  { method, headers, body }: SocketRequest,
-): Promise<Response> {
-  return new Promise((resolve, reject) => {
-    const length = body === undefined ? {} : { 'content-length': Buffer.byteLength(body) };
-    const request = httpRequest({ socketPath, path, method, headers: { ...headers, ...length } }, async (response) => {
-      const chunks: Buffer[] = [];
-      for await (const chunk of response) chunks.push(chunk);
-      resolve(
-        new Response(Buffer.concat(chunks), {
-          status: response.statusCode ?? 0,
-          headers: Object.entries(response.headersDistinct).map(([name, values]) => [name, values?.join(', ') ?? '']),
-        }),
-      );
-    });
-    request.once('error', reject);
-    request.end(body);
-  });
+async function fetchOverSocket(socketPath: string, path: string, request: HttpRequest): Promise<Response> {
+  const { status, headers, body } = await sendRequest('http://localhost', { ...request, socketPath, path });
+  return new Response(body, { status, headers: Object.entries(headers).map(([name, value]) => [name, String(value)]) });
 }
