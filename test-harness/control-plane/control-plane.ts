@@ -5,13 +5,13 @@ import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { eventually, HopelessError } from '@sluice/runtime/clock';
 import { statusOf } from '../http-request.ts';
 import { type ControlPlaneBinaries, controlPlaneBinaries, kubernetesMinor } from './binaries.ts';
 import { freePorts } from './free-ports.ts';
-import { type ServerProcess, startServer } from './server-process.ts';
+import { type ServerProcess, startServer, whileRunning } from './server-process.ts';
 
 const execute = promisify(execFile);
+const PATIENCE = { limitMs: 60_000, everyMs: 50 };
 
 export interface ControlPlaneOptions {
   /** Directory for data, certificates and logs. Defaults to a temporary directory that `stop` removes. */
@@ -72,7 +72,7 @@ export async function startControlPlane(options: ControlPlaneOptions = {}): Prom
   };
   try {
     running.push(startEtcd(setting), startApiServer(setting));
-    await waitUntil('kube-apiserver to be ready', running, () => isReady(setting));
+    await whileRunning(running, 'kube-apiserver to be ready', PATIENCE, () => isReady(setting));
     running.push(startControllers(setting));
     const kubectl = async (...args: string[]): Promise<string> =>
       (
@@ -80,11 +80,8 @@ export async function startControlPlane(options: ControlPlaneOptions = {}): Prom
           maxBuffer: 2 ** 26,
         })
       ).stdout;
-    await waitUntil('kube-controller-manager to create the default ServiceAccount', running, () =>
-      kubectl('get', 'serviceaccount', 'default').then(
-        () => true,
-        () => false,
-      ),
+    await whileRunning(running, 'kube-controller-manager to create the default ServiceAccount', PATIENCE, () =>
+      kubectl('get', 'serviceaccount', 'default'),
     );
     await installCrds(kubectl, options.crds ?? []);
     const restartApiServer = async (): Promise<void> => {
@@ -94,7 +91,7 @@ export async function startControlPlane(options: ControlPlaneOptions = {}): Prom
       process.kill(old.pid, 'SIGKILL');
       await old.stop();
       running[index] = startApiServer(setting);
-      await waitUntil('kube-apiserver to be ready again', running, () => isReady(setting));
+      await whileRunning(running, 'kube-apiserver to be ready again', PATIENCE, () => isReady(setting));
     };
     return {
       kubeconfigPath: kubeconfigOf(setting),
@@ -214,19 +211,4 @@ async function installCrds(kubectl: ControlPlane['kubectl'], paths: readonly str
   const files = paths.flatMap((path) => ['-f', path]);
   await kubectl('apply', '--server-side', ...files);
   await kubectl('wait', '--for=condition=Established', '--timeout=30s', ...files);
-}
-
-async function waitUntil(
-  what: string,
-  running: readonly ServerProcess[],
-  condition: () => Promise<boolean>,
-): Promise<void> {
-  await eventually(what, { limitMs: 60_000, everyMs: 50 }, async () => {
-    if (await condition()) return true;
-    for (const process of running) {
-      const end = await process.ended();
-      if (end !== undefined) throw new HopelessError(end);
-    }
-    return false;
-  });
 }

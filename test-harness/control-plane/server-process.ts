@@ -2,6 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { existsSync, openSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { eventually, HopelessError, type Patience } from '@sluice/runtime';
 
 /** A running control plane process. */
 export interface ServerProcess {
@@ -39,6 +40,22 @@ export function startServer(name: string, command: readonly string[], directory:
     ended: () => describeEnd(name, child, log),
     stop: () => stop(child, exited),
   };
+}
+
+/** Like `eventually`, but rejects at once, with the tail of its log, if one of `servers` exits first. */
+export function whileRunning<T>(
+  servers: readonly ServerProcess[],
+  what: string,
+  patience: Patience,
+  probe: () => Promise<T | undefined | false>,
+): Promise<T> {
+  return eventually(what, patience, async () => {
+    for (const server of servers) {
+      const end = await server.ended();
+      if (end !== undefined) throw new HopelessError(end);
+    }
+    return probe();
+  });
 }
 
 async function describeEnd(name: string, child: ChildProcess, log: string): Promise<string | undefined> {

@@ -2,8 +2,7 @@ import { execFile } from 'node:child_process';
 import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { eventually, HopelessError } from '@sluice/runtime/clock';
-import { killedWithParent, type ServerProcess, startServer } from '../control-plane/server-process.ts';
+import { killedWithParent, type ServerProcess, startServer, whileRunning } from '../control-plane/server-process.ts';
 
 const TIMEOUT_MS = 90_000;
 const SERVER = /^npx sluice-\w+ --/;
@@ -72,9 +71,7 @@ export class Terminal {
     await rm(log, { force: true });
     const server = startServer(`server-${port}`, this.bash(`exec ${command}`), this.options.directory);
     this.servers.push(server);
-    await eventually(`${command} to listen`, { limitMs: TIMEOUT_MS, everyMs: 50 }, async () => {
-      const exit = await server.ended();
-      if (exit !== undefined) throw new HopelessError(exit);
+    await whileRunning([server], `${command} to listen`, { limitMs: TIMEOUT_MS, everyMs: 50 }, async () => {
       // A connection proves nothing, because a starting server binds its ports briefly to check that they are free.
       return BANNER.test(await readFile(log, 'utf8'));
     });

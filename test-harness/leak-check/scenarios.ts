@@ -1,6 +1,4 @@
-import { startNats } from '../servers/nats.ts';
-import { startRedis } from '../servers/redis.ts';
-import type { BrokerServer } from '../servers/server.ts';
+import { startBrokerOf } from '../../workloads/order-book/publishing/testing/brokers.ts';
 import { startBookScenario } from './book-scenario.ts';
 import { startCounterScenario } from './counter-scenario.ts';
 import { startOperatorScenario } from './operator-scenario.ts';
@@ -13,9 +11,12 @@ interface ScenarioDefinition extends Pick<RunOptions, 'start'> {
 }
 
 export const scenarios = {
-  'book-redis': { start: (context) => startBookScenario(context, startRedis), warmUpRounds: { short: 10, full: 100 } },
+  'book-redis': {
+    start: (context) => startBookScenario(context, startBrokerOf.redis),
+    warmUpRounds: { short: 10, full: 100 },
+  },
   'book-nats': {
-    start: (context) => startBookScenario(context, startOneNats),
+    start: (context) => startBookScenario(context, startBrokerOf.nats),
     warmUpRounds: { short: 10, full: 70 },
   },
   counter: { start: startCounterScenario, warmUpRounds: { short: 1, full: 10 } },
@@ -23,9 +24,3 @@ export const scenarios = {
 } as const satisfies Record<string, ScenarioDefinition>;
 
 export type ScenarioName = keyof typeof scenarios;
-
-async function startOneNats(): Promise<BrokerServer> {
-  const [server] = await startNats();
-  if (server === undefined) throw new Error('no NATS server was started');
-  return server;
-}

@@ -74,6 +74,6 @@ async function abuseOnce(
     peakMB: Math.round(peak / MB),
     limitMB: program.limitMB,
     failedProbes,
-    isAlive: program.isAlive(),
+    isAlive: await program.isAlive(),
   };
 }

@@ -1,7 +1,9 @@
-import { type ChildProcess, spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { get } from 'node:http';
-import { eventually, HopelessError } from '@sluice/runtime/clock';
+import { basename, join, resolve } from 'node:path';
+import { imageContents, writeContents } from '../../hack/build/images/contents.ts';
+import type { ImageSource } from '../../hack/build/images/sources.ts';
+import { statusOf } from '../http-request.ts';
+import { startBroker } from '../servers/server.ts';
 import { acceptsBinaryClient, type Target } from './clients.ts';
 
 /** A program under test that runs as a separate process, with its ports. */
@@ -14,72 +16,54 @@ export interface Program {
   readonly limitMB: number;
   residentBytes(): number;
   /** Whether the original process is still running. */
-  isAlive(): boolean;
+  isAlive(): Promise<boolean>;
   stop(): Promise<void>;
 }
 
-export interface ProgramOptions extends Pick<Program, 'name' | 'targets' | 'probes' | 'limitMB'> {
-  readonly command: readonly string[];
-  /** Environment variables in addition to those of this process. */
-  readonly env?: Readonly<Record<string, string>>;
+interface ProgramOptions extends Pick<Program, 'name' | 'targets' | 'probes' | 'limitMB'> {
+  readonly source: Extract<ImageSource, { kind: 'node' }>;
+  /** Returns the flags, given a temporary folder for the program's files. */
+  readonly flags: (folder: string) => readonly string[];
 }
 
-const START_MS = 30_000;
+const root = resolve(import.meta.dirname, '../..');
 const PROBE_MS = 10_000;
 
-/** Starts a program and resolves when all its probes succeed. Rejects with its standard error if it exits first. */
-export async function startProgram({ command, env = {}, ...described }: ProgramOptions): Promise<Program> {
-  const { name, probes } = described;
-  const [file = '', ...args] = command;
-  const child = spawn(file, args, { stdio: ['ignore', 'ignore', 'pipe'], env: { ...process.env, ...env } });
-  let stderr = '';
-  child.stderr?.on('data', (chunk) => {
-    stderr += String(chunk);
+/**
+ * Runs the contents of a program's image, with the heap size that Node.js would choose under the container's memory
+ * limit. Resolves when all its probes succeed.
+ */
+export async function startProgram({ source, flags, ...described }: ProgramOptions): Promise<Program> {
+  const { name, probes, limitMB } = described;
+  const heapMB = limitMB / 2;
+  const v8 = [`--max-old-space-size=${heapMB}`, `--max-semi-space-size=${Math.ceil(heapMB / 128)}`];
+  const { pid, ended, stop } = await startBroker({
+    name,
+    port: described.targets[0]?.port ?? 0,
+    command: async (folder) => {
+      await writeContents(folder, await imageContents(root, name, source, join(folder, 'scratch')));
+      return [process.execPath, ...v8, join(folder, `${basename(source.entry, '.ts')}.js`), ...flags(folder)];
+    },
+    ready: async () => (await Promise.all(probes.map(responds))).every(Boolean),
   });
-  const isAlive = (): boolean => child.exitCode === null && child.signalCode === null;
-  const serves = async (probe: string): Promise<boolean> => {
-    if (await responds(probe)) return true;
-    if (!isAlive()) throw new HopelessError(`${name} exited during startup: ${stderr}`);
-    throw new Error(stderr);
-  };
-  try {
-    for (const probe of probes) {
-      await eventually(`${name} responds at ${probe}`, { limitMs: START_MS, everyMs: 50 }, () => serves(probe));
-    }
-  } catch (error) {
-    await stop(child);
-    throw error;
-  }
-  return { ...described, isAlive, residentBytes: () => residentBytes(child), stop: () => stop(child) };
+  const isAlive = async (): Promise<boolean> => (await ended()) === undefined;
+  return { ...described, isAlive, residentBytes: () => residentBytes(pid), stop };
 }
 
 /**
  * Resolves to whether a request on a new connection gets a status below 500 within the probe timeout. For
  * `binary://host:port`, resolves to whether a client is accepted.
  */
-export function responds(address: string): Promise<boolean> {
+export async function responds(address: string): Promise<boolean> {
   if (address.startsWith('binary:')) return acceptsBinaryClient(Number(new URL(address).port), PROBE_MS);
-  return new Promise((resolve) => {
-    const request = get(address, { agent: false, timeout: PROBE_MS }, (response) => {
-      response.resume().once('close', () => resolve(response.complete && (response.statusCode ?? 500) < 500));
-    });
-    request.once('error', () => resolve(false));
-    request.once('timeout', () => request.destroy());
-  });
+  const status = await statusOf(address, { timeout: PROBE_MS });
+  return status !== undefined && status < 500;
 }
 
-function residentBytes({ pid }: ChildProcess): number {
+function residentBytes(pid: number): number {
   try {
     return 1024 * Number(/^VmRSS:\s+(\d+) kB/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1] ?? 0);
   } catch {
     return 0;
   }
-}
-
-function stop(child: ChildProcess): Promise<void> {
-  return new Promise((resolve) => {
-    if (child.exitCode !== null || child.signalCode !== null) resolve();
-    child.once('exit', () => resolve());
-    child.kill('SIGKILL');
-  });
 }

@@ -3,18 +3,14 @@ import { join } from 'node:path';
 import { alertmanagerCommand } from '../../hack/local/cluster/from-source/alertmanager.ts';
 import { ensureBinaries } from '../../hack/local/cluster/from-source/binaries.ts';
 import { layout } from '../../hack/local/cluster/layout.ts';
-import { freePorts } from '../control-plane/free-ports.ts';
-import { type BrokerServer, startBroker } from './server.ts';
+import { type BrokerServer, startHttpServer } from './server.ts';
 
 /** Starts an Alertmanager on loopback. `config` is the content of its configuration file. */
 export async function startAlertmanager(config: string): Promise<BrokerServer> {
   await ensureBinaries(['alertmanager']);
-  const [port = 0] = await freePorts(1);
-  return startBroker({
+  return startHttpServer({
     name: 'alertmanager',
-    scheme: 'http',
-    port,
-    command: async (directory) => {
+    command: async (directory, port) => {
       const file = join(directory, 'alertmanager.yml');
       await writeFile(file, config);
       return [
@@ -25,6 +21,6 @@ export async function startAlertmanager(config: string): Promise<BrokerServer> {
         '--cluster.listen-address=',
       ];
     },
-    ready: async () => (await fetch(`http://127.0.0.1:${port}/-/ready`).catch(() => undefined))?.ok === true,
+    ready: ['/-/ready', 200],
   });
 }

@@ -1,5 +1,4 @@
 import { cp } from 'node:fs/promises';
-import { connect } from 'node:net';
 import { join } from 'node:path';
 import { buildTools } from '../../hack/local/cluster/build-tools.ts';
 import { run } from '../../hack/local/cluster/command.ts';
@@ -9,7 +8,7 @@ import type { Step } from '../../hack/local/cluster/steps.ts';
 import { freePorts } from '../control-plane/free-ports.ts';
 import manifest from './azurite/package.json' with { type: 'json' };
 import type { IssuedCertificate } from './certificate-authority.ts';
-import { type BrokerServer, startBroker } from './server.ts';
+import { type BrokerServer, isListening, startBroker } from './server.ts';
 
 /** The storage account of `startAzurite`. Its endpoint is the server's URL followed by `/<name>`. */
 export const azureAccount = { name: 'sluice', key: Buffer.from('sluice-of-tests').toString('base64') } as const;
@@ -31,13 +30,7 @@ export async function startAzurite(certificate?: IssuedCertificate): Promise<Bro
       '--skipApiVersionCheck',
       ...(certificate ? ['--oauth', 'basic', '--cert', certificate.certFile, '--key', certificate.keyFile] : []),
     ],
-    ready: () =>
-      new Promise((resolve) => {
-        const socket = connect(port, '127.0.0.1', () => {
-          socket.destroy();
-          resolve(true);
-        }).once('error', () => resolve(false));
-      }),
+    ready: () => isListening({ host: '127.0.0.1', port }),
   });
 }
 

@@ -11,11 +11,14 @@ import { type BrokerServer, startBroker } from './server.ts';
  * write to disk before they acknowledge it (`sync_interval: always`; the default is every two minutes). `settings` are
  * additional configuration lines.
  */
-export async function startNats(count = 1, settings: readonly string[] = []): Promise<BrokerServer[]> {
+export async function startNats(
+  count = 1,
+  settings: readonly string[] = [],
+): Promise<[BrokerServer, ...BrokerServer[]]> {
   const program = join(await ensureBinaries(['nats']), 'nats-server');
   const ports = await freePorts(count * 3);
   const routes = ports.slice(count * 2).map((port) => `nats-route://127.0.0.1:${port}`);
-  const servers = Array.from({ length: count }, (_, index) => {
+  const startNode = (index: number): Promise<BrokerServer> => {
     const [port = 0, monitor = 0, route = 0] = [ports[index], ports[count + index], ports[count * 2 + index]];
     const config = (directory: string): string[] => [
       `server_name: n${index}`,
@@ -37,14 +40,13 @@ export async function startNats(count = 1, settings: readonly string[] = []): Pr
       },
       ready: async () => (await statusOf(`http://127.0.0.1:${monitor}/healthz`, { timeout: 1_000 })) === 200,
     });
-  });
-  return Promise.all(servers);
+  };
+  return Promise.all([startNode(0), ...Array.from({ length: count - 1 }, (_, index) => startNode(index + 1))]);
 }
 
 /** One NATS server that requires TLS and a client certificate. */
 export async function startMutualTlsNats({ certFile, keyFile, clientCaFile }: ServerTlsFiles): Promise<BrokerServer> {
   const tls = `tls { cert_file: "${certFile}", key_file: "${keyFile}", ca_file: "${clientCaFile}", verify: true }`;
   const [server] = await startNats(1, [tls]);
-  if (server === undefined) throw new Error('no NATS server was started');
   return server;
 }

@@ -1,8 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ensureGoTool } from '../../hack/build/chart/go-tool.ts';
-import { freePorts } from '../control-plane/free-ports.ts';
-import { startBroker } from './server.ts';
+import { startHttpServer } from './server.ts';
 
 const program = { name: 'otlp-receiver', version: '1', module: 'otlp-receiver', programs: { '.': 'otlp-receiver' } };
 
@@ -21,13 +20,9 @@ interface Batch {
 /** Starts the OTLP/HTTP receiver of the OpenTelemetry Collector. Builds it on first use, which takes minutes. */
 export async function startOtlpReceiver() {
   const path = await ensureGoTool(program);
-  const [port = 0] = await freePorts(1);
-  const { url, directory, stop } = await startBroker({
+  const { url, directory, stop } = await startHttpServer({
     name: program.name,
-    scheme: 'http',
-    port,
-    command: async (folder) => [path, `127.0.0.1:${port}`, join(folder, 'spans.jsonl')],
-    ready: () => fetch(`http://127.0.0.1:${port}`).then(Boolean, () => false),
+    command: async (folder, port) => [path, `127.0.0.1:${port}`, join(folder, 'spans.jsonl')],
   });
   const spans = async () => {
     const lines = (await readFile(join(directory, 'spans.jsonl'), 'utf8')).split('\n').slice(0, -1);

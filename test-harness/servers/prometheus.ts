@@ -2,8 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { stringify } from 'yaml';
 import { ensureBinaries } from '../../hack/local/cluster/from-source/binaries.ts';
-import { freePorts } from '../control-plane/free-ports.ts';
-import { type BrokerServer, startBroker } from './server.ts';
+import { type BrokerServer, startHttpServer } from './server.ts';
 
 /**
  * Starts a Prometheus server that scrapes `/metrics` from `targets` (`host:port`) every second. Resolves when it is
@@ -18,25 +17,19 @@ export async function startPrometheus(
   } = {},
 ): Promise<BrokerServer> {
   const program = options.program ?? join(await ensureBinaries(['prometheus']), 'prometheus');
-  const [port = 0] = await freePorts(1);
   const config = {
     global: { scrape_interval: '1s', scrape_timeout: '1s', evaluation_interval: '1s' },
     rule_files: options.ruleFiles ?? [],
     scrape_configs: [{ job_name: 'test', static_configs: [{ targets }] }, ...(options.jobs ?? [])],
   };
-  return startBroker({
+  return startHttpServer({
     name: 'prometheus',
-    port,
-    command: async (directory) => {
+    command: async (directory, port) => {
       const file = join(directory, 'prometheus.yml');
       await writeFile(file, stringify(config));
       const flags = [`--config.file=${file}`, `--storage.tsdb.path=${join(directory, 'data')}`];
       return [program, ...flags, `--web.listen-address=127.0.0.1:${port}`, '--log.level=error'];
     },
-    ready: () =>
-      fetch(`http://127.0.0.1:${port}/-/ready`).then(
-        ({ ok }) => ok,
-        () => false,
-      ),
+    ready: ['/-/ready', 200],
   });
 }

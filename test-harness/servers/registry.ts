@@ -3,9 +3,8 @@ import { join } from 'node:path';
 import { stringify } from 'yaml';
 import type { ImageConfig } from '../../hack/build/images/dockerfile.ts';
 import { run } from '../../hack/local/cluster/command.ts';
-import { freePorts } from '../control-plane/free-ports.ts';
 import { debianProgram } from './debian-program.ts';
-import { startBroker } from './server.ts';
+import { startHttpServer } from './server.ts';
 
 const CREDENTIALS = btoa('sluice:registry-of-tests');
 /** The same user and the bcrypt hash of the password. */
@@ -26,22 +25,20 @@ export interface PulledImage {
 /** Starts the Distribution registry on `address`. It requires a password, which is in the folder `dockerConfig`. */
 export async function startRegistry(parent: string, address = '127.0.0.1') {
   const program = await debianProgram('docker-registry', 'docker-registry', parent);
-  const [port = 0] = await freePorts(1);
-  const host = `${address}:${port}`;
-  const { stop } = await startBroker({
+  const { url, stop } = await startHttpServer({
     name: 'registry',
     host: address,
-    port,
-    command: async (directory) => {
+    command: async (directory, port) => {
       const [file, users] = [join(directory, 'config.yaml'), join(directory, 'htpasswd')];
       const storage = { filesystem: { rootdirectory: join(directory, 'data') } };
       const auth = { htpasswd: { realm: 'test', path: users } };
       await writeFile(users, HTPASSWD);
-      await writeFile(file, stringify({ version: '0.1', storage, auth, http: { addr: host } }));
+      await writeFile(file, stringify({ version: '0.1', storage, auth, http: { addr: `${address}:${port}` } }));
       return [program, 'serve', file];
     },
-    ready: async () => (await fetch(`http://${host}/v2/`).catch(() => undefined))?.status === 401,
+    ready: ['/v2/', 401],
   });
+  const host = url.replace('http://', '');
   const dockerConfig = join(parent, 'docker-config');
   await mkdir(dockerConfig);
   await writeFile(join(dockerConfig, 'config.json'), JSON.stringify({ auths: { [host]: { auth: CREDENTIALS } } }));

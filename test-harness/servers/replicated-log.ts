@@ -1,13 +1,12 @@
 import { rmSync } from 'node:fs';
 import { mkdtemp } from 'node:fs/promises';
-import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { goBinary, writeContents } from '../../hack/build/images/contents.ts';
 import { orderBookLog } from '../../hack/build/images/sources.ts';
 import { freePorts } from '../control-plane/free-ports.ts';
 import { BUNDLES_VARIABLE } from '../programs.ts';
-import { type BrokerServer, startBroker } from './server.ts';
+import { type BrokerServer, isListening, startBroker } from './server.ts';
 import { startDistantLink } from './tcp-proxy.ts';
 
 /**
@@ -91,19 +90,9 @@ export async function startLog({
       if (segmentMiB !== undefined) own.push('--segment-mib', String(segmentMiB));
       return [...within, path, ...own, '--advertise', address, '--message', join(directory, 'message'), ...flags];
     },
-    ready: () => acceptsConnections(socket),
+    ready: () => isListening({ path: socket }),
   });
   const stopServer = server.stop.bind(server);
   const stop = (): Promise<void> => stopServer().finally(() => link?.stop());
   return Object.assign(server, { socket, address, stop });
-}
-
-function acceptsConnections(path: string): Promise<boolean> {
-  return new Promise((settle) => {
-    const socket = connect(path, () => {
-      socket.destroy();
-      settle(true);
-    });
-    socket.once('error', () => settle(false));
-  });
 }

@@ -1,8 +1,7 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ensureBinaries } from '../../hack/local/cluster/from-source/binaries.ts';
-import { freePorts } from '../control-plane/free-ports.ts';
-import { type BrokerServer, startBroker } from './server.ts';
+import { type BrokerServer, startHttpServer } from './server.ts';
 
 /** The credentials that the store of `startS3` accepts. */
 export const s3Keys = { accessKeyId: 'sluice', secretAccessKey: 'sluice-of-tests' } as const;
@@ -21,13 +20,10 @@ export async function startS3(
   { region = 'us-east-1', versioning = false }: S3ServerOptions = {},
 ): Promise<BrokerServer> {
   const program = join(await ensureBinaries(['versitygw']), 'versitygw');
-  const [port = 0] = await freePorts(1);
-  return startBroker({
+  return startHttpServer({
     name: 's3',
-    scheme: 'http',
     host,
-    port,
-    command: async (directory) => {
+    command: async (directory, port) => {
       const data = join(directory, 'data');
       // The store keeps object metadata in this directory, because not every file system has extended attributes.
       const attributes = join(directory, 'attributes');
@@ -41,6 +37,6 @@ export async function startS3(
       return [program, ...listen, '--region', region, 'posix', ...backend];
     },
     // A running store rejects anonymous requests with 403.
-    ready: async () => (await fetch(`http://${host}:${port}/`).catch(() => undefined))?.status === 403,
+    ready: ['/', 403],
   });
 }

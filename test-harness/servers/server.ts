@@ -1,8 +1,11 @@
+import { once } from 'node:events';
 import { mkdir, mkdtemp, rm } from 'node:fs/promises';
+import { connect, type NetConnectOpts } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { eventually, HopelessError } from '@sluice/runtime/clock';
-import { type ServerProcess, startServer } from '../control-plane/server-process.ts';
+import { freePorts } from '../control-plane/free-ports.ts';
+import { type ServerProcess, startServer, whileRunning } from '../control-plane/server-process.ts';
+import { statusOf } from '../http-request.ts';
 
 /**
  * A real message broker or database that runs locally for tests and benchmarks. It exits with the process that started
@@ -56,12 +59,7 @@ export async function startBroker(recipe: ServerRecipe): Promise<BrokerServer> {
     await mkdir(data, { recursive: true });
     const server = startServer(name, await command(directory), directory);
     running = server;
-    await eventually(`${name} is ready`, { limitMs: START_LIMIT_MS, everyMs: 20 }, async () => {
-      if (await ready()) return true;
-      const end = await server.ended();
-      if (end !== undefined) throw new HopelessError(end);
-      return false;
-    });
+    await whileRunning([server], `${name} is ready`, { limitMs: START_LIMIT_MS, everyMs: 20 }, ready);
   };
   const broker: BrokerServer = {
     url: `${scheme}://${host}:${port}`,
@@ -92,4 +90,36 @@ export async function startBroker(recipe: ServerRecipe): Promise<BrokerServer> {
     throw error;
   }
   return broker;
+}
+
+export interface HttpServerRecipe extends Pick<ServerRecipe, 'name' | 'host'> {
+  readonly command: (directory: string, port: number) => Promise<readonly string[]>;
+  /** The path and the status of the response that shows readiness. By default, any response does. */
+  readonly ready?: readonly [path: string, status: number];
+}
+
+/** Starts an HTTP server on a free port. */
+export async function startHttpServer({ name, host = '127.0.0.1', command, ready }: HttpServerRecipe) {
+  const [port = 0] = await freePorts(1);
+  const [path = '/', expected] = ready ?? [];
+  const isReady = async (): Promise<boolean> => {
+    const status = await statusOf(`http://${host}:${port}${path}`, {});
+    return expected === undefined ? status !== undefined : status === expected;
+  };
+  return startBroker({
+    name,
+    scheme: 'http',
+    host,
+    port,
+    command: (directory) => command(directory, port),
+    ready: isReady,
+  });
+}
+
+/** Reports whether a TCP port or a Unix socket accepts a connection. */
+export async function isListening(address: NetConnectOpts): Promise<boolean> {
+  const socket = connect(address);
+  const isConnected = await once(socket, 'connect').then(Boolean, () => false);
+  socket.destroy();
+  return isConnected;
 }

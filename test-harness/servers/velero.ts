@@ -7,7 +7,7 @@ import { run } from '../../hack/local/cluster/command.ts';
 import { type GoProgram, moduleSources } from '../../hack/local/cluster/from-source/go-programs.ts';
 import type { Kubectl } from '../../hack/local/deploy/kubectl.ts';
 import { freePorts } from '../control-plane/free-ports.ts';
-import { startServer } from '../control-plane/server-process.ts';
+import { startServer, whileRunning } from '../control-plane/server-process.ts';
 import { writeKubeconfig } from './controllers.ts';
 import { S3_BUCKET, s3Keys, startS3 } from './s3.ts';
 
@@ -59,9 +59,7 @@ export async function startVelero(kubectl: Kubectl, cleanUp: AsyncDisposableStac
     // Only a running server removes the finalizers of its restores.
     await kubectl('-n', NAMESPACE, 'delete', 'restores.velero.io', '--all', '--timeout=60s').finally(server.stop);
   });
-  await eventually('the backup location is available', patience, async () => {
-    const ended = await server.ended();
-    if (ended !== undefined) throw new Error(ended);
+  await whileRunning([server], 'the backup location is available', patience, async () => {
     return (await velero('backup-location', 'get')).includes('Available');
   });
   return velero;

@@ -2,11 +2,14 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { delimiter, dirname, join, resolve } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { connectKubeconfig, keyOf, PersistentVolumeClaim, Pod } from '@sluice/runtime';
-import { eventually, HopelessError } from '@sluice/runtime/clock';
 import { onTestFinished } from 'vitest';
 import { controlPlaneBinaries } from '../../../../test-harness/control-plane/binaries.ts';
 import { type ControlPlaneOptions, startControlPlane } from '../../../../test-harness/control-plane/index.ts';
-import { type ServerProcess, startServer } from '../../../../test-harness/control-plane/server-process.ts';
+import {
+  type ServerProcess,
+  startServer,
+  whileRunning,
+} from '../../../../test-harness/control-plane/server-process.ts';
 import { readSnippets } from '../../../../test-harness/docs/blocks.ts';
 import { run } from '../../../local/cluster/command.ts';
 import { chartDirectory, helmPath } from '../helm.ts';
@@ -66,9 +69,7 @@ export async function emptyCluster(namespace: string, options?: ControlPlaneOpti
 
   /** Waits until `read` returns the `expected` text. Fails with the operator's log if the operator exits. */
   async function waitFor(read: () => Promise<string>, expected: string): Promise<void> {
-    await eventually(`the output "${expected}"`, { limitMs: 180_000, everyMs: 500 }, async () => {
-      const end = await operators[0]?.ended();
-      if (end !== undefined) throw new HopelessError(end);
+    await whileRunning(operators, `the output "${expected}"`, { limitMs: 180_000, everyMs: 500 }, async () => {
       const actual = (await read()).trim();
       if (actual !== expected) throw new Error(`the output is "${actual}"`);
       return true;

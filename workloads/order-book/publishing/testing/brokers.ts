@@ -6,7 +6,7 @@ import type { BrokerKind } from '../broker-url.ts';
 
 /** Starts a single server of each kind of broker. */
 export const startBrokerOf: Readonly<Record<BrokerKind, () => Promise<BrokerServer>>> = {
-  nats: async () => (await startNats())[0] as BrokerServer,
+  nats: async () => (await startNats())[0],
   redis: () => startRedis(),
   kafka: async () => (await startKafka())[0],
 };

@@ -4,16 +4,15 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { backupSecretFiles, historyOf } from '@sluice/contract';
 import { eventually } from '@sluice/runtime/clock';
-import { freePorts } from '../../../../test-harness/control-plane/free-ports.ts';
 import { programPath } from '../../../../test-harness/programs.ts';
-import { startNats } from '../../../../test-harness/servers/nats.ts';
 import { startPostgres } from '../../../../test-harness/servers/postgres.ts';
 import { S3_BUCKET, s3Keys, startS3 } from '../../../../test-harness/servers/s3.ts';
-import { type BrokerServer, startBroker } from '../../../../test-harness/servers/server.ts';
+import { type BrokerServer, startHttpServer } from '../../../../test-harness/servers/server.ts';
 import type { Archive } from '../../../order-book/backup/archive.ts';
 import { archiveOf, targetOf } from '../../../order-book/backup/location.ts';
 import { acceleratedClock, prepareBackups, startBackupPod } from '../../../order-book/backup/testing/backup-pod.ts';
 import { type Pods, startPods } from '../../../order-book/members/testing/pods.ts';
+import { startBrokerOf } from '../../../order-book/publishing/testing/brokers.ts';
 import type { BookConfig } from '../../../order-book/service/symbols.ts';
 
 export const patience = { limitMs: 300_000, everyMs: 100 } as const;
@@ -44,8 +43,7 @@ export async function startEnvironment(
 ): Promise<Environment> {
   const keep = <T extends { stop(): Promise<void> }>(part: T): T => cleanUp.adopt(part, () => part.stop());
   const [postgres, s3] = [keep(await startPostgres()), keep(await startS3())];
-  const [nats] = (await startNats()).map(keep);
-  if (nats === undefined) throw new Error('no NATS server was started');
+  const nats = keep(await startBrokerOf.nats());
   const secrets = writeSecrets(join(s3.directory, 'secrets'));
   const location = {
     target: `s3://${S3_BUCKET}`,
@@ -134,17 +132,20 @@ function writeSecrets(folder: string): string {
 }
 
 /** Starts a command of `sluice-history`. The last of the flags takes the port. */
-export async function startHistory(
+export function startHistory(
   name: string,
   flags: () => readonly string[],
   nodeFlags: readonly string[] = [],
 ): Promise<BrokerServer> {
-  const [port = 0] = await freePorts(1);
-  return startBroker({
+  return startHttpServer({
     name,
-    scheme: 'http',
-    port,
-    command: async () => [process.execPath, ...nodeFlags, programPath('trade-history'), name, ...flags(), `${port}`],
-    ready: () => fetch(`http://127.0.0.1:${port}`, { method: 'HEAD' }).then(Boolean, () => false),
+    command: async (_directory, port) => [
+      process.execPath,
+      ...nodeFlags,
+      programPath('trade-history'),
+      name,
+      ...flags(),
+      `${port}`,
+    ],
   });
 }
