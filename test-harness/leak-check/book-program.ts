@@ -1,8 +1,7 @@
 /** An order book with a replicated log, publishing and a peer port for its backup, as in a pod but without Leases. */
 import { type AuthConfig, createProcessKey } from '@sluice/kit';
-import { systemClock } from '@sluice/runtime/clock';
 import { createLogger } from '@sluice/runtime/telemetry';
-import { startBook } from '../../workloads/order-book/service/book-service.ts';
+import { startTestBook } from '../../workloads/order-book/service/testing/test-book.ts';
 
 export interface BookProgramSettings {
   readonly directory: string;
@@ -26,9 +25,7 @@ const {
   address,
   binaryPort = 0,
   adminPort = 0,
-} = await startBook({
-  version: 'leak-check',
-  clock: systemClock,
+} = await startTestBook({
   log: createLogger('book', 'error'),
   config: {
     symbols: [{ name: 'BTC-EUR', tickSize: '0.01', lotSize: '0.0001' }],
@@ -47,7 +44,8 @@ const {
     maxOutboxBytes: 1 << 28,
     keepBytes: 0,
   },
-  ...{ host: '127.0.0.1', port: 0, adminPort: 0, binary: { port: 0 } },
+  adminPort: 0,
+  binary: { port: 0 },
   ...{ maxPending: 1_000, maxOpenOrders: 1_000, auth },
 });
 const response: StartedBook = { address, binaryPort, adminPort, pin: key.pin };

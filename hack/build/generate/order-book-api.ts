@@ -1,9 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { systemClock } from '@sluice/runtime/clock';
-import { createLogger } from '@sluice/runtime/telemetry';
-import { startBook } from '../../../workloads/order-book/service/book-service.ts';
+import { startTestBook } from '../../../workloads/order-book/service/testing/test-book.ts';
 import type { GeneratedFile } from './generator.ts';
 import { table } from './markdown.ts';
 
@@ -43,19 +41,8 @@ const paths = await readPaths();
 async function readPaths(): Promise<Paths> {
   const directory = mkdtempSync(join(tmpdir(), 'sluice-openapi-'));
   const placeholderKey = { kty: 'OKP', crv: 'Ed25519', x: 'A'.repeat(43), kid: 'none' };
-  const { address, stopSteps } = await startBook({
-    version: 'reference',
-    clock: systemClock,
-    log: createLogger('generate', 'silent'),
-    config: {
-      symbols: [{ name: 'BTC-EUR', tickSize: '0.01', lotSize: '0.0001' }],
-      limits: { maxOrdersPerAccount: 1, ordersPerSecondPerAccount: 1 },
-    },
+  const { address, stopSteps } = await startTestBook({
     store: { directory: join(directory, 'data') },
-    host: '127.0.0.1',
-    port: 0,
-    maxPending: 10,
-    maxOpenOrders: 1,
     auth: { jwt: { issuer: 'https://issuer.example', audience: 'reference', jwks: { keys: [placeholderKey] } } },
   });
   try {

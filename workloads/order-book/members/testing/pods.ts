@@ -9,7 +9,8 @@ import { type LogServer, type LogServerOptions, startLog } from '../../../../tes
 import type { ReplicatedStore } from '../../log/replicated/replicated-store.ts';
 import { SLOW_BOOK_FLAGS, untilAllVote } from '../../log/replicated/testing/member.ts';
 import { until } from '../../log/replicated/testing/until.ts';
-import { type BookService, type BookServiceOptions, startBook } from '../../service/book-service.ts';
+import type { BookService, BookServiceOptions, startBook } from '../../service/book-service.ts';
+import { startTestBook } from '../../service/testing/test-book.ts';
 import { MemberAgent } from '../agent.ts';
 import { CommandGate } from '../command-gate.ts';
 import { MemberKeys } from '../keys.ts';
@@ -84,14 +85,9 @@ export class Member {
       version: '1.0.0',
       region: '',
     });
-    this.book = await startBook({
+    this.book = await startTestBook({
       version: '1.0.0',
-      clock: systemClock,
       log,
-      config: {
-        symbols: [{ name: 'BTC-EUR', tickSize: '0.01', lotSize: '0.0001' }],
-        limits: { maxOrdersPerAccount: 100_000, ordersPerSecondPerAccount: 100_000 },
-      },
       store: { directory: join(this.directory, 'data') },
       member: {
         gate,
@@ -109,13 +105,9 @@ export class Member {
         while (!this.agent.hasOwnLog) await pause(systemClock, 10, this.stopping.signal);
       },
       host: hostOf(this.name),
-      port: 0,
       binary: { port: 0 },
       adminSocket: join(this.directory, 'admin'),
       publish,
-      maxPending: 10_000,
-      maxOpenOrders: 100_000,
-      auth: undefined,
       ...this.overrides,
     });
   }

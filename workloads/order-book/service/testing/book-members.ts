@@ -1,14 +1,13 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { systemClock } from '@sluice/runtime/clock';
-import { createLogger } from '@sluice/runtime/telemetry';
 import type { LogServer } from '../../../../test-harness/servers/replicated-log.ts';
 import type { ReplicatedStore } from '../../log/replicated/replicated-store.ts';
 import { startMembers } from '../../log/replicated/testing/member.ts';
 import { until } from '../../log/replicated/testing/until.ts';
 import { digest } from '../../log/snapshot.ts';
-import { type BookService, type BookServiceOptions, startBook } from '../book-service.ts';
+import type { BookService, BookServiceOptions } from '../book-service.ts';
+import { startTestBook } from './test-book.ts';
 
 /**
  * A member under test. Its Raft sidecar is a real process, and its book runs in this one so that states can be
@@ -33,24 +32,8 @@ export function openBook(
   member?: BookServiceOptions['member'],
   { snapshotEvery = 1_000_000, publish, memory }: BookMembersOptions = {},
 ): Promise<BookService> {
-  return startBook({
-    version: 'test',
-    clock: systemClock,
-    log: createLogger('test', process.env.SLUICE_TEST_LOG ?? 'silent'),
-    config: {
-      symbols: [{ name: 'BTC-EUR', tickSize: '0.01', lotSize: '0.0001' }],
-      limits: { maxOrdersPerAccount: 100_000, ordersPerSecondPerAccount: 100_000 },
-    },
-    store: { directory: join(directory, 'data'), snapshotEvery, ...(memory && { memory }) },
-    member,
-    publish,
-    host: '127.0.0.1',
-    port: 0,
-    adminPort: 0,
-    maxPending: 10_000,
-    maxOpenOrders: 100_000,
-    auth: undefined,
-  });
+  const store = { directory: join(directory, 'data'), snapshotEvery, ...(memory && { memory }) };
+  return startTestBook({ store, member, publish, adminPort: 0 });
 }
 
 export async function closeBook({ stopSteps }: BookService): Promise<void> {

@@ -2,8 +2,8 @@ import { systemClock as clock } from '@sluice/runtime/clock';
 import { createLogger } from '@sluice/runtime/telemetry';
 import { peakMemoryMiB } from '../../../../test-harness/peak-memory.ts';
 import { Sequencer } from '../../log/sequencer.ts';
-import { startBook } from '../book-service.ts';
 import { parseSymbols } from '../symbols.ts';
+import { startTestBook } from './test-book.ts';
 
 // A member that submits deposits on its parent's request. It skips HTTP, which would take ten times as long.
 
@@ -23,12 +23,13 @@ const config = parseSymbols(`
 symbols: [{ name: ETH-EUR, tickSize: "0.01", lotSize: "0.0001" }]
 balances: { assets: [{ name: ETH, decimals: 18 }, { name: EUR, decimals: 2 }] }`);
 const memory = () => ({ limitBytes: Number(limitMiB) << 20, usedBytes: process.memoryUsage.rss() });
-const { store } = await startBook({
-  ...{ clock, config, version: 'test', host: '127.0.0.1', port: 0, maxPending: BATCH, maxOpenOrders: 250_000 },
+const { store } = await startTestBook({
+  config,
+  maxPending: BATCH,
+  maxOpenOrders: 250_000,
   log: createLogger('order-book', 'error'),
   store: { directory, memory },
   member: { logSocket },
-  auth: undefined,
 });
 const { exchange, log } = store;
 

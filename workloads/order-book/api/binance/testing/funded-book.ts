@@ -1,12 +1,11 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { systemClock } from '@sluice/runtime/clock';
-import { createLogger } from '@sluice/runtime/telemetry';
 import { onTestFinished } from 'vitest';
 import { runAdmin } from '../../../admin-call.ts';
-import { type BookServiceOptions, startBook } from '../../../service/book-service.ts';
+import type { BookServiceOptions } from '../../../service/book-service.ts';
 import { parseSymbols } from '../../../service/symbols.ts';
+import { startTestBook } from '../../../service/testing/test-book.ts';
 
 const SYMBOLS = `
 balances: { assets: [{ name: BTC, decimals: 8 }, { name: EUR, decimals: 6 }, { name: XAU, decimals: 3 }] }
@@ -32,18 +31,10 @@ export async function startFundedBook(
 ): Promise<FundedBook> {
   const folder = mkdtempSync(join(tmpdir(), 'sluice-funded-'));
   const adminSocket = join(folder, 'admin');
-  const { address: url, stopSteps } = await startBook({
-    version: 'test',
-    clock: systemClock,
-    log: createLogger('test', 'silent'),
+  const { address: url, stopSteps } = await startTestBook({
     config: parseSymbols(SYMBOLS),
     store: { directory: join(folder, 'data'), segmentBytes: 1 << 20 },
-    host: '127.0.0.1',
-    port: 0,
     adminSocket,
-    maxPending: 1_000,
-    maxOpenOrders: 10_000,
-    auth: undefined,
     ...overrides,
   });
   onTestFinished(async () => {

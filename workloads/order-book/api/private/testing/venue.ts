@@ -2,13 +2,12 @@ import { randomBytes, randomUUID } from 'node:crypto';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { systemClock } from '@sluice/runtime/clock';
-import { createLogger } from '@sluice/runtime/telemetry';
 import { until } from '../../../log/replicated/testing/until.ts';
 import { leaderAmong, type Member, type Pods, startPods } from '../../../members/testing/pods.ts';
-import { type BookServiceOptions, startBook } from '../../../service/book-service.ts';
+import type { BookServiceOptions, startBook } from '../../../service/book-service.ts';
 import { parseSymbols } from '../../../service/symbols.ts';
 import { closeBook } from '../../../service/testing/book-members.ts';
+import { startTestBook } from '../../../service/testing/test-book.ts';
 import { createKey, type TestKey } from '../../keys/testing/signing.ts';
 import { ADMIN_SCOPE } from '../../rest/admin-routes.ts';
 import { auth, bearer } from '../../rest/testing/tokens.ts';
@@ -57,9 +56,7 @@ export class Venue {
       return;
     }
     const store = { directory: join(this.folder, 'data'), segmentBytes: 1 << 20 };
-    const basics = { version: 'test', clock: systemClock, log: createLogger('test', 'silent'), store };
-    const limits = { maxPending: 10_000, maxOpenOrders: 100_000 };
-    this.alone = await startBook({ ...basics, ...limits, host: '127.0.0.1', port: 0, ...options });
+    this.alone = await startTestBook({ store, ...options });
   }
 
   /**

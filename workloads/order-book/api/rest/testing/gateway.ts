@@ -3,11 +3,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { AuthConfig } from '@sluice/kit';
 import { type Clock, systemClock } from '@sluice/runtime/clock';
-import { createLogger } from '@sluice/runtime/telemetry';
 import { type HttpRequest, sendRequest } from '../../../../../test-harness/http-request.ts';
 import type { Disk } from '../../../log/journal/disk.ts';
-import { type BookService, type BookServiceOptions, startBook } from '../../../service/book-service.ts';
+import type { BookService, BookServiceOptions } from '../../../service/book-service.ts';
 import type { AccountLimits, BookConfig } from '../../../service/symbols.ts';
+import { startTestBook } from '../../../service/testing/test-book.ts';
 import { type ApiDescription, createApiContract, type ObservedResponse } from './api-contract.ts';
 
 export const symbols = [
@@ -64,10 +64,8 @@ export class Gateway {
 
   async start(overrides: Overrides = {}): Promise<void> {
     const limits = { maxOrdersPerAccount: 10_000, ordersPerSecondPerAccount: 1_000_000, ...overrides.limits };
-    const service = await startBook({
-      version: 'test',
+    const service = await startTestBook({
       clock: overrides.clock ?? systemClock,
-      log: createLogger('test', 'silent'),
       config: {
         symbols: overrides.symbols ?? symbols,
         limits,
@@ -82,8 +80,6 @@ export class Gateway {
         segmentBytes: 1 << 20,
         ...(overrides.disk !== undefined && { disk: overrides.disk }),
       },
-      host: '127.0.0.1',
-      port: 0,
       adminSocket: join(mkdtempSync(join(this.folder, 'run-')), 'admin'),
       accessLog: overrides.accessLog,
       binary: overrides.binary,
