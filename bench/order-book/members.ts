@@ -11,7 +11,7 @@ import type { BinaryLoad } from './binary-orders.ts';
 import { bundled } from './bundled.ts';
 import { measureJetStream } from './jetstream-log.ts';
 import { firstLine, pinned } from './one-core.ts';
-import { conditionsLine, trialsTable } from './report.ts';
+import { compareSetups } from './report.ts';
 
 const rounds = Number(process.env.ROUNDS || 3);
 const SECONDS = 4;
@@ -69,25 +69,12 @@ const setups = {
   'NATS JetStream alone': () => measureJetStream(SECONDS),
 };
 
-const conditions = await conditionsLine();
-const trials: (Figures & { readonly setup: string })[] = [];
-for (let round = 1; round <= rounds; round++) {
-  for (const [setup, measure] of Object.entries(setups)) {
-    trials.push({ setup, ...(await measure()) });
-    console.error(`round ${round} of ${rounds}: ${JSON.stringify(trials.at(-1))}`);
-  }
-}
-
-function rates(name: keyof typeof setups): number[] {
-  return trials.filter(({ setup }) => setup === name).map(({ perSecond }) => perSecond);
-}
-
-const table = trialsTable(trials, {
+const results = await compareSetups(setups, rounds, {
   'Commands per second': ({ perSecond }) => perSecond,
   'p50 ms': ({ p50 }) => p50,
   'p99 ms': ({ p99 }) => p99,
 });
-console.log(`${conditions}\n\n${table}`);
+const rates = (name: keyof typeof setups): number[] => (results[name] ?? []).map(({ perSecond }) => perSecond);
 await recordFigures('members', {
   peak: { ours: rates('three members'), peer: rates('NATS JetStream alone') },
   toOne: { ours: rates('three members'), peer: rates('one member') },

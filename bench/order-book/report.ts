@@ -16,13 +16,15 @@ export async function conditionsLine(): Promise<string> {
   return `Environment: ${machine}; Node ${process.version}; commit ${commit}; ${date}Z; load average at the start ${load}.`;
 }
 
+type Columns<Trial> = Readonly<Record<string, (trial: Trial) => number | undefined>>;
+
 /**
  * Renders a Markdown table with one row for each setup. A cell has the median and the range of that setup's trials. It
  * is empty if its column does not apply to them.
  */
 export function trialsTable<Trial extends { readonly setup: string }>(
   trials: readonly Trial[],
-  columns: Readonly<Record<string, (trial: Trial) => number | undefined>>,
+  columns: Columns<Trial>,
 ): string {
   const bySetup = Map.groupBy(trials, ({ setup }) => setup);
   const rows = Array.from(bySetup, ([setup, own]) => {
@@ -30,4 +32,26 @@ export function trialsTable<Trial extends { readonly setup: string }>(
     return [setup, ...values.map((cell) => (cell.length === 0 ? '' : withRange(cell)))];
   });
   return table(['Setup', ...Object.keys(columns)], rows).join('\n');
+}
+
+/**
+ * Measures every setup once in each round, and prints the report. Every other round runs in reverse, so that a change
+ * in the machine's speed does not favor one setup. Returns the results of each setup.
+ */
+export async function compareSetups<Result extends object>(
+  setups: Readonly<Record<string, () => Promise<Result>>>,
+  rounds: number,
+  columns: Columns<Result>,
+): Promise<Partial<Record<string, Result[]>>> {
+  const conditions = await conditionsLine();
+  const entries = Object.entries(setups);
+  const trials: (Result & { readonly setup: string })[] = [];
+  for (let round = 1; round <= rounds; round++) {
+    for (const [setup, measure] of round % 2 === 0 ? entries.toReversed() : entries) {
+      trials.push({ setup, ...(await measure()) });
+      console.error(`round ${round} of ${rounds}: ${JSON.stringify(trials.at(-1))}`);
+    }
+  }
+  console.log(`${conditions}\n\n${trialsTable(trials, columns)}`);
+  return Object.groupBy(trials, ({ setup }) => setup);
 }

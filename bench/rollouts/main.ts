@@ -9,10 +9,10 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { AppDeployment } from '@sluice/api';
 import {
+  apiVersionOf,
   connectKubeconfig,
   Deployment,
   eventually,
-  type KubeClient,
   type KubeObject,
   type Resource,
   systemClock,
@@ -59,7 +59,7 @@ const PODS = 3;
  * Returns the container for a version. Versions differ only in the VERSION variable, which is enough to trigger a
  * rollout.
  */
-const container = (image: string, language: Language, version: string, more: object = {}): object => ({
+const container = (image: string, language: Language, version: string) => ({
   name: 'app',
   image,
   command: servers[language],
@@ -67,38 +67,37 @@ const container = (image: string, language: Language, version: string, more: obj
   ports: [{ name: 'http', containerPort: 8080 }],
   readinessProbe: { tcpSocket: { port: 8080 }, periodSeconds: 1 },
   resources: { requests: { cpu: '10m', memory: '64Mi' } },
-  ...more,
 });
+type Container = ReturnType<typeof container>;
 
 interface RolloutMethod {
   readonly name: string;
   /** A NodePort that the kind cluster maps to 127.0.0.1. */
   readonly port: number;
-  apply(client: KubeClient, namespace: string, container: (more?: object) => object, version: string): Promise<void>;
+  readonly resource: Resource<KubeObject>;
+  spec(container: Container, version: string): object;
   /** Reports whether PODS pods of the version are ready and the old pods have been scaled down. */
-  serves(client: KubeClient, namespace: string, version: string): Promise<boolean>;
+  serves(version: string): Promise<boolean>;
+}
+
+/** The part of the spec that a Deployment and a Rollout have in common. */
+function replicasOf(name: string, app: object): object {
+  const labels = { way: name };
+  return {
+    replicas: PODS,
+    selector: { matchLabels: labels },
+    template: { metadata: { labels }, spec: { containers: [app] } },
+  };
 }
 
 function deployment(name: string, port: number, lifecycle: object): RolloutMethod {
-  const labels = { way: name };
+  const strategy = { rollingUpdate: { maxSurge: '25%', maxUnavailable: 0 } };
   return {
     name,
     port,
-    async apply(client, namespace, containerOf) {
-      const object: KubeObject & { spec: object } = {
-        apiVersion: 'apps/v1',
-        kind: 'Deployment',
-        metadata: { name, namespace },
-        spec: {
-          replicas: PODS,
-          selector: { matchLabels: labels },
-          strategy: { rollingUpdate: { maxSurge: '25%', maxUnavailable: 0 } },
-          template: { metadata: { labels }, spec: { containers: [containerOf(lifecycle)] } },
-        },
-      };
-      await client.apply(Deployment, object, { fieldManager: 'bench' });
-    },
-    async serves(client, namespace) {
+    resource: Deployment,
+    spec: (app) => ({ ...replicasOf(name, { ...app, ...lifecycle }), strategy }),
+    async serves() {
       const { metadata, status } = (await client.get(Deployment, { namespace, name })) ?? {};
       const isCurrent = (status?.observedGeneration ?? 0) >= (metadata?.generation ?? 1);
       return (
@@ -111,23 +110,12 @@ function deployment(name: string, port: number, lifecycle: object): RolloutMetho
 const appDeployment: RolloutMethod = {
   name: 'appdeployment',
   port: 30088,
-  async apply(client, namespace, containerOf, version) {
-    const { image, ...app } = containerOf() as { image: string };
-    const object: KubeObject & { spec: object } = {
-      apiVersion: 'sluice.dev/v1alpha1',
-      kind: 'AppDeployment',
-      metadata: { name: this.name, namespace },
-      spec: {
-        version,
-        image,
-        replicas: PODS,
-        ports: [{ name: 'http', containerPort: 8080 }],
-        template: { metadata: { labels: { way: this.name } }, spec: { containers: [app] } },
-      },
-    };
-    await client.apply(AppDeployment, object, { fieldManager: 'bench' });
+  resource: AppDeployment,
+  spec({ image, ...app }, version) {
+    const template = { metadata: { labels: { way: this.name } }, spec: { containers: [app] } };
+    return { version, image, replicas: PODS, ports: app.ports, template };
   },
-  async serves(client, namespace, version) {
+  async serves(version) {
     const { metadata, status } = (await client.get(AppDeployment, { namespace, name: this.name })) ?? {};
     const [newest, ...older] = status?.revisions ?? [];
     const isCurrent = status?.observedGeneration === metadata?.generation;
@@ -144,22 +132,11 @@ const appDeployment: RolloutMethod = {
 const argoRollouts: RolloutMethod = {
   name: 'argo-rollouts',
   port: 30085,
-  async apply(client, namespace, containerOf) {
-    const labels = { way: this.name };
-    const object: KubeObject & { spec: object } = {
-      apiVersion: 'argoproj.io/v1alpha1',
-      kind: 'Rollout',
-      metadata: { name: this.name, namespace },
-      spec: {
-        replicas: PODS,
-        selector: { matchLabels: labels },
-        strategy: { blueGreen: { activeService: openPortName(this.port) } },
-        template: { metadata: { labels }, spec: { containers: [containerOf()] } },
-      },
-    };
-    await client.apply(Rollout, object, { fieldManager: 'bench' });
+  resource: Rollout,
+  spec(app) {
+    return { ...replicasOf(this.name, app), strategy: { blueGreen: { activeService: openPortName(this.port) } } };
   },
-  async serves(client, namespace) {
+  async serves() {
     const { metadata, status } = (await client.get(Rollout, { namespace, name: this.name })) ?? {};
     const isCurrent = status?.observedGeneration === String(metadata?.generation);
     return isCurrent && status?.phase === 'Healthy' && status.availableReplicas === PODS;
@@ -187,13 +164,16 @@ const { client, close } = await connectKubeconfig({ context: CONTEXT });
 async function roll(language: Language, image: string): Promise<number[]> {
   const rollTo = async (version: string): Promise<void> => {
     for (const method of methods) {
-      await method.apply(client, namespace, (more) => container(image, language, version, more), version);
+      const { name, resource } = method;
+      const spec = method.spec(container(image, language, version), version);
+      const object = { apiVersion: apiVersionOf(resource), kind: resource.kind, metadata: { name, namespace }, spec };
+      await client.apply(resource, object, { fieldManager: 'bench' });
     }
     for (const method of methods) {
       await eventually(
         `${language} ${version} is rolled out by ${method.name}`,
         { limitMs: LIMIT_MS, everyMs: 500 },
-        () => method.serves(client, namespace, version),
+        () => method.serves(version),
       );
     }
   };

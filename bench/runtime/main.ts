@@ -7,7 +7,7 @@ import { run } from '../../hack/local/cluster/command.ts';
 import { choiceVariable, countVariable } from '../../test-e2e/fixtures/variables.ts';
 import type { Samples } from '../figures/catalog.ts';
 import { recordFigures } from '../figures/record.ts';
-import { conditionsLine, trialsTable } from '../order-book/report.ts';
+import { compareSetups } from '../order-book/report.ts';
 import { type TrialFigures, trial } from './trial.ts';
 
 const RECORDED_RESOURCES = 1_000;
@@ -35,27 +35,20 @@ const builders = {
   },
 };
 
-const commands: [name: string, command: string[]][] = [];
+const setups: Record<string, () => Promise<TrialFigures>> = {};
 for (const [name, build] of Object.entries(builders)) {
-  if (only === 'both' || only === name) commands.push([name, await build()]);
+  if (only !== 'both' && only !== name) continue;
+  const command = await build();
+  setups[name] = () => trial(command, resources, join(cache, `${name}.log`));
 }
-const conditions = await conditionsLine();
-const trials: (TrialFigures & { readonly setup: string })[] = [];
-for (let round = 1; round <= rounds; round++) {
-  for (const [setup, command] of round % 2 === 0 ? commands.toReversed() : commands) {
-    trials.push({ setup, ...(await trial(command, resources, join(cache, `${setup}.log`))) });
-    console.error(`round ${round} of ${rounds}: ${JSON.stringify(trials.at(-1))}`);
-  }
-}
-const table = trialsTable(trials, {
+const results = await compareSetups(setups, rounds, {
   'All Ready, s': ({ readySeconds }) => readySeconds,
   'CPU, s': ({ cpuSeconds }) => cpuSeconds,
   'Peak RSS, MB': ({ peakRssMb }) => peakRssMb,
 });
-console.log(`${conditions}\n\n${table}`);
 
 function compared(figure: keyof TrialFigures): Samples {
-  const valuesOf = (name: string): number[] => trials.filter(({ setup }) => setup === name).map((one) => one[figure]);
+  const valuesOf = (name: string): number[] => (results[name] ?? []).map((one) => one[figure]);
   return { ours: valuesOf('sluice'), peer: valuesOf('controller-runtime') };
 }
 if (resources === RECORDED_RESOURCES)

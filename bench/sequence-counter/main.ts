@@ -6,39 +6,18 @@ import { recordFigures } from '../figures/record.ts';
 import type { Figures } from '../load/recorder.ts';
 import { bundled } from '../order-book/bundled.ts';
 import { firstLine, pinned } from '../order-book/one-core.ts';
-import { conditionsLine, trialsTable } from '../order-book/report.ts';
+import { compareSetups } from '../order-book/report.ts';
 import type { CounterLoad } from './load.ts';
 
 const rounds = Number(process.env.ROUNDS || 3);
 const seconds = 4;
 const connections = 64;
 
-/** The servers to compare. Each entry starts with the first argument of server.ts. */
-const servers = [
-  ['sluice-token', 'Sluice, with a bearer token', 'none'],
-  ['redis', 'Redis `INCR`', 'redis'],
-  ['sluice-client', 'Sluice, TypeScript client with 4,000 callers and a token', 'none'],
-  ['nextval', 'PostgreSQL `nextval`', 'postgres'],
-  ['sluice-gapless', 'Sluice `Gapless` on PostgreSQL', 'postgres'],
-  ['update', 'PostgreSQL, one `UPDATE` per number', 'postgres'],
-] as const;
+const [postgres, redis] = [await startPostgres(), await startRedis()];
+const database = `${postgres.url}/postgres?user=sluice`;
 
-const conditions = await conditionsLine();
-const stores = { postgres: await startPostgres(), redis: await startRedis() };
-const addresses = {
-  none: '',
-  redis: stores.redis.url,
-  postgres: `${stores.postgres.url}/postgres?user=sluice`,
-};
-
-const trials: (Partial<Figures> & { readonly kind: string; readonly setup: string })[] = [];
-
-function rates(name: string): number[] {
-  return trials.filter(({ kind }) => kind === name).map(({ perSecond = Number.NaN }) => perSecond);
-}
-
-/** The server has the first core, and the load generator the second. */
-async function measure(kind: string, address: string): Promise<Partial<Figures>> {
+/** `kind` is the first argument of server.ts. The server has the first core, and the load generator the second. */
+async function measure(kind: string, address = ''): Promise<Partial<Figures>> {
   const server = pinned(0, await bundled(join(import.meta.dirname, 'server.ts'), [kind, address]));
   const [port, token = ''] = (await firstLine(server)).trim().split(' ');
   const load: CounterLoad = { port: Number(port), connections, seconds, rate: 0, token };
@@ -50,24 +29,30 @@ async function measure(kind: string, address: string): Promise<Partial<Figures>>
   return figures;
 }
 
-for (let round = 1; round <= rounds; round++) {
-  for (const [kind, setup, store] of servers) {
-    trials.push({ kind, setup, ...(await measure(kind, addresses[store])) });
-    console.error(`round ${round} of ${rounds}: ${JSON.stringify(trials.at(-1))}`);
-  }
-}
-await Promise.all(Object.values(stores).map((store) => store.stop()));
-
-const table = trialsTable(trials, {
+const setups = {
+  'Sluice, with a bearer token': () => measure('sluice-token'),
+  'Redis `INCR`': () => measure('redis', redis.url),
+  'Sluice, TypeScript client with 4,000 callers and a token': () => measure('sluice-client'),
+  'PostgreSQL `nextval`': () => measure('nextval', database),
+  'Sluice `Gapless` on PostgreSQL': () => measure('sluice-gapless', database),
+  'PostgreSQL, one `UPDATE` per number': () => measure('update', database),
+};
+const results = await compareSetups(setups, rounds, {
   'Numbers per second': ({ perSecond }) => perSecond,
   'p50 ms': ({ p50 }) => p50,
   'p99 ms': ({ p99 }) => p99,
   Failed: ({ failed }) => failed,
 });
-console.log(`${conditions}\n\n${table}`);
+await Promise.all([postgres.stop(), redis.stop()]);
+
+function rates(name: keyof typeof setups): number[] {
+  return (results[name] ?? []).map(({ perSecond = Number.NaN }) => perSecond);
+}
+
+const ours = rates('Sluice, with a bearer token');
 await recordFigures('counter', {
-  toRedis: { ours: rates('sluice-token'), peer: rates('redis') },
-  toNextval: { ours: rates('sluice-token'), peer: rates('nextval') },
-  client: { ours: rates('sluice-client') },
-  gapless: { ours: rates('sluice-gapless'), peer: rates('update') },
+  toRedis: { ours, peer: rates('Redis `INCR`') },
+  toNextval: { ours, peer: rates('PostgreSQL `nextval`') },
+  client: { ours: rates('Sluice, TypeScript client with 4,000 callers and a token') },
+  gapless: { ours: rates('Sluice `Gapless` on PostgreSQL'), peer: rates('PostgreSQL, one `UPDATE` per number') },
 });

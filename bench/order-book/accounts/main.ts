@@ -7,12 +7,10 @@ import { RECORD_BYTES } from '../../../workloads/order-book/exchange/record.ts';
 import { recordFigures } from '../../figures/record.ts';
 import { type BundledProgram, bundled } from '../bundled.ts';
 import { OrderFlow } from '../order-flow.ts';
-import { conditionsLine, trialsTable } from '../report.ts';
+import { compareSetups } from '../report.ts';
 import { SHAPE } from './open-book.ts';
 
-const PLAY = 'bench/order-book/accounts/play.ts';
 const [ACCOUNTS, RESTING, WARM_UP, TIMED] = [1_000, 100_000, 2_000_000, 4_000_000];
-const STRATEGIES = ['BLOCKING', 'YIELDING'];
 
 interface Result {
   readonly perSecond: number;
@@ -35,52 +33,38 @@ async function writeWorkload(): Promise<void> {
   await writeFile(workload, records);
 }
 
-async function exchangeCore(): Promise<[string, BundledProgram][]> {
+async function play({ command: [program = '', ...args], env }: BundledProgram, variant: string): Promise<Result> {
+  return JSON.parse((await run(program, [...args, variant], { env })).stdout) as Result;
+}
+
+async function exchangeCore(): Promise<BundledProgram> {
   const [cwd, target] = [join(import.meta.dirname, 'exchange-core'), join(cache, 'exchange-core')];
   await run('mvn', ['-q', '-B', `-Dbench.target=${target}`, 'dependency:copy-dependencies'], { cwd });
   // Chronicle, which exchange-core uses, needs these internals of the JDK.
   const opens = ['sun.nio.ch', 'java.lang', 'java.lang.reflect', 'java.nio', 'jdk.internal.ref', 'jdk.internal.misc'];
   const flags = ['-XX:+UseParallelGC', '-Xms4g', ...opens.map((name) => `--add-opens=java.base/${name}=ALL-UNNAMED`)];
-  const java = ['java', ...flags, '-cp', join(target, 'dependency/*'), join(cwd, 'Play.java'), ...shared];
-  return STRATEGIES.map((name) => [`exchange-core, ${name}`, { command: [...java, name], env: process.env }]);
-}
-
-async function sluice(): Promise<[string, BundledProgram][]> {
-  const { command, env } = await bundled(join(workingTree.root, PLAY), shared);
-  return ['memory', 'durable'].flatMap((journal) =>
-    ['plain', 'balances'].map((name): [string, BundledProgram] => [
-      `${name}, ${journal}`,
-      { command: [...command, journal, name], env },
-    ]),
-  );
+  const command = ['java', ...flags, '-cp', join(target, 'dependency/*'), join(cwd, 'Play.java'), ...shared];
+  return { command, env: process.env };
 }
 
 console.error('Building the programs and the workload.');
 await writeWorkload();
-const programs = [...(await sluice()), ...(await exchangeCore())];
-const conditions = await conditionsLine();
-const trials: (Result & { readonly setup: string })[] = [];
-for (let round = 1; round <= rounds; round++) {
-  for (const [
-    name,
-    {
-      command: [program = '', ...args],
-      env,
-    },
-  ] of round % 2 === 0 ? programs.toReversed() : programs) {
-    const result = JSON.parse((await run(program, args, { env })).stdout) as Result;
-    trials.push({ setup: name, ...result });
-    console.error(`round ${round} of ${rounds}, ${name}: ${JSON.stringify(result)}`);
-  }
-}
+const sluice = await bundled(join(import.meta.dirname, 'play.ts'), shared);
+const java = await exchangeCore();
+const setups = {
+  plain: () => play(sluice, 'plain'),
+  balances: () => play(sluice, 'balances'),
+  'exchange-core, BLOCKING': () => play(java, 'BLOCKING'),
+  'exchange-core, YIELDING': () => play(java, 'YIELDING'),
+};
+const results = await compareSetups(setups, rounds, { 'Commands per second': ({ perSecond }) => perSecond });
+const trials = Object.values(results).flatMap((own = []) => own);
 const outcomes = new Set(trials.map(({ trades, rejected }) => `${trades} trades, ${rejected} rejections`));
 if (outcomes.size > 1) throw new Error(`The programs did not do the same work: ${[...outcomes].join('; ')}.`);
-console.log(`${conditions}\n\n${trialsTable(trials, { 'Commands per second': ({ perSecond }) => perSecond })}`);
-const rates = (name: string): number[] =>
-  trials.filter(({ setup }) => setup === name).map(({ perSecond }) => perSecond);
-const ours = rates('balances, memory');
-const cores = STRATEGIES.map((name) => rates(`exchange-core, ${name}`));
+const rates = (name: keyof typeof setups): number[] => (results[name] ?? []).map(({ perSecond }) => perSecond);
+const ours = rates('balances');
+const cores = [rates('exchange-core, BLOCKING'), rates('exchange-core, YIELDING')];
 await recordFigures('accounts', {
   toExchangeCore: { ours, peer: ours.map((_, round) => Math.max(...cores.map((one) => one[round] ?? 0))) },
-  toPlain: { ours, peer: rates('plain, memory') },
+  toPlain: { ours, peer: rates('plain') },
 });

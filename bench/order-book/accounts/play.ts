@@ -8,8 +8,7 @@ import { openBook, SHAPE } from './open-book.ts';
 // Applies a file of command records to an order book, and prints the commands per second, the trades and the rejections.
 
 const BATCH_BYTES = 1_024 * RECORD_BYTES;
-const BATCHES_IN_FLIGHT = 16;
-const [path = '', accountCount, warmUp, journal, variant] = process.argv.slice(2);
+const [path = '', accountCount, warmUp, variant] = process.argv.slice(2);
 const accounts = Array.from({ length: Number(accountCount) }, (_, index) => `account-${index}`);
 
 function funding(): Command[] {
@@ -28,30 +27,23 @@ function funding(): Command[] {
 }
 
 const directory = mkdtempSync(join(tmpdir(), 'sluice-bench-'));
-const { store, submit, sequencer } = await openBook(directory, 10 ** 9);
+const { store, sequencer } = await openBook(directory);
 const { exchange } = store;
 await Promise.all(accounts.map((account) => sequencer.accountNumber(account)));
 if (variant !== 'plain') await sequencer.submitAll(funding());
 exchange.reserve(250_000);
 
-async function play(records: Uint8Array): Promise<void> {
-  let next = 0;
-  const sender = async (): Promise<void> => {
-    while (next < records.length) {
-      const batch = records.subarray(next, next + BATCH_BYTES);
-      next += BATCH_BYTES;
-      if (journal === 'durable') await submit(batch);
-      else exchange.applyRecords(batch, 1);
-    }
-  };
-  await Promise.all(Array.from({ length: BATCHES_IN_FLIGHT }, sender));
+function play(records: Uint8Array): void {
+  for (let next = 0; next < records.length; next += BATCH_BYTES) {
+    exchange.applyRecords(records.subarray(next, next + BATCH_BYTES), 1);
+  }
 }
 
 const records = readFileSync(path);
 const timed = records.subarray(Number(warmUp) * RECORD_BYTES);
-await play(records.subarray(0, Number(warmUp) * RECORD_BYTES));
+play(records.subarray(0, Number(warmUp) * RECORD_BYTES));
 const started = performance.now();
-await play(timed);
+play(timed);
 const perSecond = timed.length / RECORD_BYTES / ((performance.now() - started) / 1_000);
 console.log(JSON.stringify({ perSecond, ...exchange.tally }));
 rmSync(directory, { recursive: true });
