@@ -32,7 +32,7 @@ export async function rolledOut(kubectl: Kubectl, namespace: string, name: strin
   }
 }
 
-/** Checks whether a rollout is complete, by the same rule as `kubectl rollout status`. Exported for tests. */
+/** Checks whether a rollout is complete, by the same rule as `kubectl rollout status`. */
 function progress({ metadata, spec, status = {} }: Deployment): { done: boolean; text: string } {
   const { observedGeneration = 0, replicas = 0, updatedReplicas = 0, availableReplicas = 0 } = status;
   const done =

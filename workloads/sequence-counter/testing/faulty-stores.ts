@@ -6,7 +6,6 @@ import type { Timeline } from './timeline.ts';
 
 /** The store that holds the ledger in `simulate`, with the faults that it suffers. */
 export class FaultyStore {
-  /** Whether the store has lost a write that it had acknowledged. */
   private readonly timeline: Timeline;
   private readonly lags: boolean;
   private readonly store = new SimulatedStore();

@@ -14,18 +14,17 @@ export interface Timeline {
 
 interface Entry {
   readonly at: number;
-  readonly order: number;
   readonly callback: () => void;
 }
 
 export function createTimeline(seed: number): Timeline {
-  const heap: Entry[] = [];
-  let order = 0;
+  /** Sorted so that the next callback is last. Callbacks for the same time run in the order of their scheduling. */
+  const pending: Entry[] = [];
   let time = 0;
 
   function at(ms: number, callback: () => void): void {
-    order += 1;
-    push(heap, { at: ms, order, callback });
+    const index = pending.findLastIndex((entry) => entry.at > ms) + 1;
+    pending.splice(index, 0, { at: ms, callback });
   }
 
   return {
@@ -34,49 +33,10 @@ export function createTimeline(seed: number): Timeline {
     at,
     after: (ms, callback) => at(time + ms, callback),
     run: (untilMs) => {
-      for (let next = pop(heap); next !== undefined && next.at <= untilMs; next = pop(heap)) {
+      for (let next = pending.pop(); next !== undefined && next.at <= untilMs; next = pending.pop()) {
         time = next.at;
         next.callback();
       }
     },
   };
-}
-
-function isBefore(a: Entry, b: Entry): boolean {
-  return a.at < b.at || (a.at === b.at && a.order < b.order);
-}
-
-function push(heap: Entry[], entry: Entry): void {
-  let index = heap.length;
-  heap.push(entry);
-  while (index > 0) {
-    const parentIndex = (index - 1) >> 1;
-    const parent = heap[parentIndex];
-    if (parent === undefined || !isBefore(entry, parent)) break;
-    heap[index] = parent;
-    index = parentIndex;
-  }
-  heap[index] = entry;
-}
-
-function pop(heap: Entry[]): Entry | undefined {
-  const top = heap[0];
-  const last = heap.pop();
-  if (top === undefined || last === undefined || heap.length === 0) return top;
-  let index = 0;
-  for (;;) {
-    let childIndex = index * 2 + 1;
-    let child = heap[childIndex];
-    const right = heap[childIndex + 1];
-    if (child === undefined) break;
-    if (right !== undefined && isBefore(right, child)) {
-      child = right;
-      childIndex += 1;
-    }
-    if (!isBefore(child, last)) break;
-    heap[index] = child;
-    index = childIndex;
-  }
-  heap[index] = last;
-  return top;
 }
