@@ -63,24 +63,6 @@ export class Coverage {
     return added;
   }
 
-  /** Returns, for each file, the number of code lines and the number of fully covered ones. */
-  lines(): { readonly file: string; readonly lines: number; readonly covered: number }[] {
-    return [...this.seen].map(([url, ran]) => {
-      const file = fileURLToPath(url);
-      const counts = { file, lines: 0, covered: 0 };
-      let at = 0;
-      for (const line of readFileSync(file, 'utf8').split('\n')) {
-        const isCode =
-          /[a-z0-9]/i.test(line) && !/^\s*(\/\/|\/?\*|import |export (type|interface) |readonly )/.test(line);
-        const from = at + line.length - line.trimStart().length;
-        if (isCode) counts.lines++;
-        if (isCode && !ran.subarray(from, at + line.length).includes(0)) counts.covered++;
-        at += line.length + 1;
-      }
-      return counts;
-    });
-  }
-
   stop(): void {
     this.session.post('Profiler.stopPreciseCoverage');
     this.session.disconnect();

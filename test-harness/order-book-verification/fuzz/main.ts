@@ -1,4 +1,3 @@
-import { relative } from 'node:path';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { createCommand, runProgram } from '@sluice/kit';
@@ -82,7 +81,6 @@ async function main(): Promise<void> {
     );
     if (write) writeCorpus(target.name, smallest(fuzzer.corpus, target));
   }
-  printCoverage(coverage);
   const start = warm ?? end;
   print(`heap: ${start.toFixed(1)} MiB after a tenth of the time, ${end.toFixed(1)} MiB at the end`);
   if (end - start > HEAP_MIB) throw new Finding(`the heap grew by ${(end - start).toFixed(1)} MiB`);
@@ -96,22 +94,6 @@ function shown({ target, fuzzer }: { target: Target; fuzzer: Fuzzer }): string {
 function smallest(corpus: readonly Uint8Array[], { seeds }: Target): Uint8Array[] {
   const inSource = new Set(seeds.map((seed) => encodeInput(seed)));
   return corpus.filter((input) => !inSource.has(encodeInput(input))).sort((a, b) => a.length - b.length);
-}
-
-function printCoverage(coverage: Coverage): void {
-  const files = coverage.lines().map(({ file, ...counts }) => ({ file: relative(process.cwd(), file), ...counts }));
-  let lines = 0;
-  let covered = 0;
-  for (const counts of files.sort((a, b) => (a.file < b.file ? -1 : 1))) {
-    lines += counts.lines;
-    covered += counts.covered;
-    print(`${percent(counts.covered, counts.lines)}  ${counts.file}`);
-  }
-  print(`${percent(covered, lines)}  of ${lines} lines of code`);
-}
-
-function percent(part: number, whole: number): string {
-  return `${((100 * part) / Math.max(1, whole)).toFixed(1).padStart(5)} %`;
 }
 
 function print(line: string): void {
