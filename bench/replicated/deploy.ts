@@ -1,4 +1,4 @@
-import { mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdtempDisposableSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { OrderBookSpec } from '@sluice/api';
@@ -8,6 +8,7 @@ import { during, type Screen } from '../../cli/screen/screen.ts';
 import { certificateFolder } from '../../libraries/kit/testing/certificates.ts';
 import { applyBook } from '../../test-e2e/fixtures/book.ts';
 import { applyCounter } from '../../test-e2e/fixtures/counter.ts';
+import { kubectlOn } from '../../test-e2e/fixtures/manifests.ts';
 import type { PodLoad } from './client.ts';
 import { inNamespace, kubectl, limits, namespace, startTestbed, type Testbed } from './testbed.ts';
 
@@ -59,17 +60,16 @@ export async function deploySystems(screen: Screen, cleanUp: AsyncDisposableStac
     await inNamespace('wait', '--for=condition=Ready', 'orderbooks,sequencecounters', '--all', '--timeout=5m');
     await inNamespace('wait', '--for=condition=BackedUp', 'ob/secured', '--timeout=5m');
   });
-  await during(screen, 'etcd', () => deployEtcd(folder));
+  await during(screen, 'etcd', deployEtcd);
   return { run, credentials: { ca, tokens }, podUids: await readPodUids() };
 }
 
 /** Uses the image of the cluster's own etcd, which every node has. */
-async function deployEtcd(folder: string): Promise<void> {
+async function deployEtcd(): Promise<void> {
   const output = '--output=jsonpath={.items[0].spec.containers[0].image}';
   const image = await kubectl('get', 'pods', '--namespace=kube-system', '--selector=component=etcd', output);
-  const manifest = join(folder, 'etcd.yaml');
-  writeFileSync(manifest, readFileSync(join(import.meta.dirname, 'etcd.yaml'), 'utf8').replace('ETCD_IMAGE', image));
-  await inNamespace('apply', '-f', manifest);
+  const manifest = readFileSync(join(import.meta.dirname, 'etcd.yaml'), 'utf8').replace('ETCD_IMAGE', image);
+  await kubectlOn(manifest, 'apply', '-n', namespace);
   await inNamespace('rollout', 'status', 'statefulset/etcd', '--timeout=5m');
 }
 

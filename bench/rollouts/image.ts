@@ -1,7 +1,9 @@
 import { copyFile, cp, mkdir, rm, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
+import type { Step } from '../../cli/screen/screen.ts';
 import { run } from '../../hack/local/cluster/command.ts';
-import { baseImage, clusterEnv, loadImages } from '../../hack/local/cluster/env.ts';
+import { baseImage } from '../../hack/local/cluster/env.ts';
+import { loadOwnImage } from '../../hack/local/deploy/own-image.ts';
 
 const scratch = join(resolve(import.meta.dirname, '../..'), '.cache/bench/rollouts');
 const programs = join(import.meta.dirname, 'programs');
@@ -21,15 +23,14 @@ export const servers = {
  * Builds one image that contains all the servers and loads it into the nodes. Requires micromamba, Go and conda-forge
  * packages.
  */
-export async function serversImage(): Promise<string> {
-  const { env } = await clusterEnv();
-  const known = await run('docker', ['image', 'ls', '--quiet', REF], { env });
-  if (known.trim() === '') await build(env);
-  await loadImages([REF]);
+export async function serversImage(step: Step): Promise<string> {
+  const lines = [`FROM ${await baseImage()}`, 'COPY servers /opt/servers', 'COPY programs /programs', 'USER 65532', ''];
+  await loadOwnImage(step, REF, lines.join('\n'), prepareContext);
+  await rm(scratch, { recursive: true, force: true });
   return REF;
 }
 
-async function build(env: NodeJS.ProcessEnv): Promise<void> {
+async function prepareContext(): Promise<string> {
   const context = join(scratch, 'image');
   await rm(scratch, { recursive: true, force: true });
   await mkdir(context, { recursive: true });
@@ -41,8 +42,5 @@ async function build(env: NodeJS.ProcessEnv): Promise<void> {
   await copyFile(join(programs, 'server.go'), join(scratch, 'main.go'));
   const go = { cwd: scratch, env: { ...process.env, CGO_ENABLED: '0', GOFLAGS: '' } };
   await run('go', ['build', '-o', join(context, 'programs/server'), 'main.go'], go);
-  const lines = [`FROM ${await baseImage()}`, 'COPY servers /opt/servers', 'COPY programs /programs', 'USER 65532', ''];
-  await writeFile(join(context, 'Dockerfile'), lines.join('\n'));
-  await run('docker', ['build', '--quiet', '--tag', REF, context], { env });
-  await rm(scratch, { recursive: true });
+  return context;
 }

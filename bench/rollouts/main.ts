@@ -192,7 +192,7 @@ async function roll(language: Language, image: string): Promise<number[]> {
 
 await kubectl('delete', 'namespace', namespace, '--ignore-not-found');
 await kubectl('create', 'namespace', namespace);
-const image = await during(screen, 'servers', () => serversImage());
+const image = await during(screen, 'servers', serversImage);
 const stopArgo = await during(screen, 'Argo Rollouts', () => startArgoRollouts(kubectl));
 for (const { name, port: nodePort } of methods) {
   await openPort(client, { namespace, selector: { way: name }, targetPort: 8080, nodePort });

@@ -6,9 +6,10 @@ import { openPort } from '../../hack/local/deploy/expose.ts';
 import { startArgoRollouts } from '../../test-harness/servers/controllers.ts';
 import { waitFor, waitForKubectl } from '../fixtures/cluster.ts';
 import { type Drill, drill } from '../fixtures/drill.ts';
+import { kubectlOn } from '../fixtures/manifests.ts';
 import { kubectlSluice } from '../fixtures/plugin.ts';
 import { selectOnly } from '../fixtures/variables.ts';
-import { compareDefaults, kubectlWith } from './drain-injection/default-settings.ts';
+import { compareDefaults } from './drain-injection/default-settings.ts';
 import { compareGateways } from './drain-injection/gateways.ts';
 import { nginx, nginxFiles, packages, redis, type Server, workload } from './drain-injection/servers.ts';
 
@@ -44,11 +45,9 @@ async function rollOut(
     const mode = one.kind === 'StatefulSet' && { 'sluice.dev/drain-mode': 'Connection' };
     const annotations = { version, ...mode, ...(method === 'annotation' && { [DRAIN_ANNOTATION]: 'true' }) };
     const manifest = JSON.stringify(workload(one.kind, name, image, one.server, annotations));
-    await kubectlWith(
-      namespace,
-      method === 'plugin' ? (await kubectlSluice(namespace, ['inject', '-f', '-'], manifest)).stdout : manifest,
-      'apply',
-    );
+    const injected =
+      method === 'plugin' ? (await kubectlSluice(namespace, ['inject', '-f', '-'], manifest)).stdout : manifest;
+    await kubectlOn(injected, 'apply', '-n', namespace);
   };
   const podsOf = async (version: string): Promise<Pod[]> => {
     const { items } = await client.list(Pod, { namespace, labelSelector: `app=${name}` });
@@ -117,8 +116,8 @@ async function compareMethods(context: Drill, image: string): Promise<{ results:
   const { client, kubectl, namespace, cleanUp } = context;
   cleanUp.defer(await startArgoRollouts(kubectl));
   const { stdout: policy } = await kubectlSluice(namespace, ['inject-policy']);
-  await kubectlWith(namespace, policy, 'apply');
-  cleanUp.defer(() => kubectlWith(namespace, policy, 'delete'));
+  await kubectlOn(policy, 'apply', '-n', namespace);
+  cleanUp.defer(() => kubectlOn(policy, 'delete', '-n', namespace));
   await waitFor('the policy is in effect', async () => {
     const { template } = workload('Deployment', 'probe', image, nginx, { [DRAIN_ANNOTATION]: 'true' }).spec;
     const pod = { ...template, apiVersion: 'v1', kind: 'Pod', metadata: { ...template.metadata, name: 'probe' } };
@@ -160,7 +159,7 @@ drill(
     const parts = selectOnly(['methods', 'defaults', 'gateways'], String);
     const conda = parts.some((part) => part !== 'gateways') ? await loadCondaImage(packages) : '';
     const files = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'files' }, data: nginxFiles };
-    await kubectlWith(context.namespace, JSON.stringify(files), 'apply');
+    await kubectlOn(JSON.stringify(files), 'apply', '-n', context.namespace);
     const methods = parts.includes('methods') ? await compareMethods(context, conda) : undefined;
     const defaults = parts.includes('defaults')
       ? await compareDefaults(context, { conda, gracefulApp: context.images['graceful-app'] })

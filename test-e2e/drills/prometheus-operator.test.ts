@@ -128,7 +128,7 @@ drill(
   async (context) => {
     const { kubectl, namespace, screen, cleanUp } = context;
     cleanUp.defer(await startPrometheusOperator(kubectl, [OPERATOR_NAMESPACE, namespace]));
-    cleanUp.defer(await applyObjects(context, prometheusAccess(namespace)));
+    cleanUp.defer(await applyObjects(prometheusAccess(namespace)));
     await kubectl('label', 'namespace', namespace, 'metrics.sluice.dev/scraper=true');
     // Many installations give the operator's pods this label. It must not replace the `name` label of their metrics.
     const labelOperator = (label: string) =>
@@ -143,8 +143,8 @@ drill(
       await during(screen, name, async (step) => {
         // Each installation gets a new Prometheus, so that no series of the previous one can satisfy a check.
         await using installed = new AsyncDisposableStack();
-        installed.defer(await applyObjects(context, objects));
-        installed.defer(await applyObjects(context, [prometheusResource(namespace, image, prometheus)]));
+        installed.defer(await applyObjects(objects));
+        installed.defer(await applyObjects([prometheusResource(namespace, image, prometheus)]));
         const { url, stop } = await connectPrometheus(context);
         installed.defer(stop);
         step.update('targets');

@@ -1,7 +1,8 @@
 import { globSync } from 'node:fs';
-import { copyFile, mkdir, writeFile } from 'node:fs/promises';
+import { copyFile, mkdir } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { run } from '../../hack/local/cluster/command.ts';
+import { dockerBuild } from '../../hack/local/cluster/docker-build.ts';
 import { baseImage, clusterEnv, loadImages } from '../../hack/local/cluster/env.ts';
 import { downloadPackages, findDebianMirror, unpack } from '../../hack/local/cluster/from-source/debian.ts';
 import { layout } from '../../hack/local/cluster/layout.ts';
@@ -36,11 +37,8 @@ export async function loadSyslogNgImage(folder: string): Promise<string> {
   await mkdir(join(root, 'libraries'));
   for (const path of needed) await copyFile(path, join(root, 'libraries', basename(path)));
   const copies = ['usr/sbin', 'usr/lib/syslog-ng', 'libraries'].map((path) => `COPY ${path} /${path}`);
-  await writeFile(
-    join(root, 'Dockerfile'),
-    [`FROM ${await baseImage()}`, ...copies, 'ENV LD_LIBRARY_PATH=/libraries'].join('\n'),
-  );
-  await run('docker', ['build', '--quiet', '--tag', ref, root], { env: (await clusterEnv()).env });
+  const dockerfile = [`FROM ${await baseImage()}`, ...copies, 'ENV LD_LIBRARY_PATH=/libraries'].join('\n');
+  await dockerBuild({ ref, dockerfile, context: root }, (await clusterEnv()).env);
   await loadImages([ref]);
   return ref;
 }

@@ -2,11 +2,10 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { Pod } from '@sluice/runtime';
 import { expect } from 'vitest';
-import { run } from '../../../hack/local/cluster/command.ts';
-import { clusterEnv } from '../../../hack/local/cluster/env.ts';
 import { openPort } from '../../../hack/local/deploy/expose.ts';
 import { waitFor } from '../../fixtures/cluster.ts';
 import type { Drill } from '../../fixtures/drill.ts';
+import { kubectlOn } from '../../fixtures/manifests.ts';
 import { kubectlSluice } from '../../fixtures/plugin.ts';
 import { type Clients, type Images, type OrdinaryWorkload, ordinaryWorkloads } from './ordinary-workloads.ts';
 
@@ -26,11 +25,6 @@ interface Result {
   readonly rolloutSeconds: number;
   /** The sums of the operator's `DrainComplete` events. */
   readonly reported?: Readonly<Record<'drained' | 'closedByApp' | 'severed' | 'unknown', number>>;
-}
-
-export async function kubectlWith(namespace: string, input: string, verb: string): Promise<void> {
-  const { env, context } = await clusterEnv();
-  await run('kubectl', ['--context', context, '-n', namespace, verb, '-f', '-'], { env, input });
 }
 
 /** A connection that is opened while its pod disappears gets no response at all. */
@@ -99,7 +93,7 @@ async function rollOut(
   for (const [index, targetPort] of one.targets.entries())
     await openPort(client, { namespace, selector: { app: name }, targetPort, nodePort: port + index });
   const second = await manifestsOf('2');
-  await kubectlWith(namespace, await manifestsOf('1'), 'apply');
+  await kubectlOn(await manifestsOf('1'), 'apply', '-n', namespace);
   await until('is up', () => isUp('1'));
   const oldPods = (await podsOf('1')).length;
 
@@ -111,7 +105,7 @@ async function rollOut(
   let isOver = false;
   const requests = sendRequests(clients, () => isOver);
   const startMs = Date.now();
-  await kubectlWith(namespace, second, 'apply');
+  await kubectlOn(second, 'apply', '-n', namespace);
   await until('is replaced', async () => (await podsOf('1')).length === 0 && isUp('2'));
   const rolloutSeconds = Math.round((Date.now() - startMs) / 1000);
   isOver = true;

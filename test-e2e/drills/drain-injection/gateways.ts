@@ -10,8 +10,8 @@ import { openPort } from '../../../hack/local/deploy/expose.ts';
 import { gateway, installGateway } from '../../../hack/local/gateway/install.ts';
 import { conditionOf, waitFor } from '../../fixtures/cluster.ts';
 import type { Drill } from '../../fixtures/drill.ts';
+import { kubectlOn } from '../../fixtures/manifests.ts';
 import { choiceVariable } from '../../fixtures/variables.ts';
-import { kubectlWith } from './default-settings.ts';
 import { CellClients } from './gateway-clients.ts';
 import { type GatewayImages, loadGatewayImages } from './gateway-images.ts';
 import {
@@ -71,7 +71,7 @@ function targetsIn(namespace: string): Target[] {
 }
 
 function apply({ namespace }: Drill, items: readonly object[]): Promise<void> {
-  return kubectlWith(namespace, JSON.stringify({ apiVersion: 'v1', kind: 'List', items }), 'apply');
+  return kubectlOn(items, 'apply', '-n', namespace);
 }
 
 /** The end of a cell's old pod, as the polls of all cells have seen it. */

@@ -3,10 +3,10 @@ import { join } from 'node:path';
 import { AppDeployment, OrderBook } from '@sluice/api';
 import { eventually, type KubeClient, type KubeObject, Pod } from '@sluice/runtime';
 import { parseAllDocuments } from 'yaml';
-import { run } from '../../../hack/local/cluster/command.ts';
-import { CONTEXT, clusterEnv } from '../../../hack/local/cluster/env.ts';
 import type { Kubectl } from '../../../hack/local/deploy/kubectl.ts';
+import { kubectlSluice } from '../../../hack/local/deploy/plugin.ts';
 import { leaderWith } from '../../fixtures/book.ts';
+import { kubectlOn } from '../../fixtures/manifests.ts';
 
 export const NAMESPACE = 'sluice-upgrade';
 export const STANDBY_NAMESPACE = 'sluice-upgrade-standby';
@@ -32,7 +32,7 @@ export class Workloads {
       const { metadata, spec, ...type } = document.toJS() as KubeObject & { spec: object };
       return { ...type, metadata, spec: { ...spec, ...changes[metadata.name] } };
     });
-    await apply(JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
+    await kubectlOn(items, 'apply', '-n', NAMESPACE);
     await this.waitUntilReady();
   }
 
@@ -76,7 +76,7 @@ export class Workloads {
   /** Takes a backup in the target that the previous release started. */
   async backUp(): Promise<void> {
     const backup = { metadata: { name: 'upgraded' }, spec: { orderBookName: 'spot' } };
-    await apply(JSON.stringify({ apiVersion: 'sluice.dev/v1alpha1', kind: 'Backup', ...backup }));
+    await kubectlOn([{ apiVersion: 'sluice.dev/v1alpha1', kind: 'Backup', ...backup }], 'apply', '-n', NAMESPACE);
     await this.wait('condition=Ready', 'backups.sluice.dev/upgraded');
   }
 
@@ -103,13 +103,6 @@ export class Workloads {
   }
 }
 
-async function apply(manifests: string): Promise<void> {
-  const { env } = await clusterEnv();
-  await run('kubectl', ['--context', CONTEXT, '-n', NAMESPACE, 'apply', '-f', '-'], { env, input: manifests });
-}
-
-async function book(...args: string[]): Promise<string> {
-  const { env } = await clusterEnv();
-  const plugin = join(import.meta.dirname, '../../../kubectl-sluice');
-  return run(plugin, ['--context', CONTEXT, '-n', NAMESPACE, 'book', ...args], { env });
+function book(...args: string[]): Promise<string> {
+  return kubectlSluice(NAMESPACE, 'book', ...args);
 }

@@ -1,22 +1,14 @@
-import { mkdtempDisposable, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { Pod } from '@sluice/runtime';
 import { PROMETHEUS_VERSION } from '../../../hack/local/cluster/from-source/go-programs.ts';
 import { onControlPlane, restricted } from '../../fixtures/client-pod.ts';
 import { type Forwarded, portForward, waitFor } from '../../fixtures/cluster.ts';
 import type { Drill } from '../../fixtures/drill.ts';
+import { kubectlOn } from '../../fixtures/manifests.ts';
 
 /** Applies objects, and returns a function that deletes them and waits for their dependents. */
-export async function applyObjects({ kubectl }: Drill, items: readonly object[]): Promise<() => Promise<void>> {
-  const withFile = async (...args: string[]): Promise<void> => {
-    await using folder = await mkdtempDisposable(join(tmpdir(), 'sluice-objects-'));
-    const path = join(folder.path, 'list.json');
-    await writeFile(path, JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
-    await kubectl(...args, '-f', path);
-  };
-  await withFile('apply', '--server-side', '--force-conflicts');
-  return () => withFile('delete', '--ignore-not-found', '--cascade=foreground', '--timeout=180s');
+export async function applyObjects(items: readonly object[]): Promise<() => Promise<void>> {
+  await kubectlOn(items, 'apply', '--server-side', '--force-conflicts');
+  return () => kubectlOn(items, 'delete', '--ignore-not-found', '--cascade=foreground', '--timeout=180s');
 }
 
 /** Returns a ServiceAccount in `namespace` that may discover pods. */
