@@ -77,14 +77,28 @@ export interface DashboardDefinition {
   readonly rows: readonly Row[];
 }
 
+/** The lines of a time series panel. Those of a bare query are named after its labels. */
+type Lines = readonly [Query | Series, ...(Query | Series)[]];
+
+/** Names each line of a query after its labels, as in `shop/spot BTC-EUR`, followed by `suffix`. */
+export function labeled(query: Query, suffix = ''): Series {
+  const labels = (query.by ?? []).filter((label) => label !== 'cluster').map((label) => `{{${label}}}`);
+  return { query, legend: [...labels, suffix].join(' ').trim().replace('{{namespace}} ', '{{namespace}}/') };
+}
+
+function seriesOf([first, ...others]: Lines): Panel['series'] {
+  const complete = (line: Query | Series): Series => (typeof line === 'function' ? labeled(line) : line);
+  return [complete(first), ...others.map(complete)];
+}
+
 /** Returns a time series panel with one or more lines. */
-export function lines(title: string, description: string, format: Format, series: Panel['series']): Panel {
-  return { kind: 'timeseries', title, description, format, series };
+export function lines(title: string, description: string, format: Format, series: Lines): Panel {
+  return { kind: 'timeseries', title, description, format, series: seriesOf(series) };
 }
 
 /** Returns a time series panel of stacked areas, for small counts whose lines would hide each other. */
-export function stacked(title: string, description: string, series: Panel['series']): Panel {
-  return { kind: 'timeseries', isStacked: true, title, description, format: 'count', series };
+export function stacked(title: string, description: string, series: Lines): Panel {
+  return { kind: 'timeseries', isStacked: true, title, description, format: 'count', series: seriesOf(series) };
 }
 
 /** Returns a stat panel that shows a single number. */

@@ -5,7 +5,7 @@ import { restClientMetrics } from '../../../operator/runtime/kube/request-metric
 import { workqueueMetrics } from '../../../operator/runtime/queue/metrics.ts';
 import { reflectorMetrics } from '../../../operator/runtime/watch/metrics.ts';
 import { allAnnotations } from './annotations.ts';
-import { type DashboardDefinition, lines, number, type Panel, stacked } from './dashboard.ts';
+import { type DashboardDefinition, labeled, lines, number, type Panel, stacked } from './dashboard.ts';
 import { processRow } from './parts.ts';
 import { orZero, queriesOf } from './promql.ts';
 import { leadersOf, operatorPods } from './sources.ts';
@@ -68,20 +68,20 @@ export const operatorDashboard: DashboardDefinition = {
       title: 'Reconciliations',
       panels: [
         lines('Reconciliation rate', 'Reconciliations per second, by controller.', 'ops', [
-          { query: rate(controller.reconciles, { by: ['controller'] }), legend: '{{controller}}' },
+          rate(controller.reconciles, { by: ['controller'] }),
         ]),
         lines('Reconciliation results', 'Reconciliations per second, by result.', 'ops', [
-          { query: rate(controller.reconciles, { by: ['result'] }), legend: '{{result}}' },
+          rate(controller.reconciles, { by: ['result'] }),
         ]),
         lines('Reconciliation duration', 'Median and 99th percentile of reconciliation duration, by controller.', 's', [
-          { query: quantile(0.5, controller.seconds, { by: ['controller'] }), legend: '{{controller}} p50' },
-          { query: quantile(0.99, controller.seconds, { by: ['controller'] }), legend: '{{controller}} p99' },
+          labeled(quantile(0.5, controller.seconds, { by: ['controller'] }), 'p50'),
+          labeled(quantile(0.99, controller.seconds, { by: ['controller'] }), 'p99'),
         ]),
         lines(
           'Active reconciliations by controller',
           'Number of reconciliations in progress, by controller.',
           'count',
-          [{ query: ofLeader.value(controller.active, 'sum', { by: ['controller'] }), legend: '{{controller}}' }],
+          [ofLeader.value(controller.active, 'sum', { by: ['controller'] })],
         ),
       ],
     },
@@ -89,13 +89,13 @@ export const operatorDashboard: DashboardDefinition = {
       title: 'Workqueues',
       panels: [
         lines('Depth by controller', 'Number of keys waiting in the workqueue of each controller.', 'count', [
-          { query: ofLeader.value(queue.depth, 'sum', { by: ['controller'] }), legend: '{{controller}}' },
+          ofLeader.value(queue.depth, 'sum', { by: ['controller'] }),
         ]),
         lines('Queue latency', '99th percentile of the time that a key waits in the workqueue.', 's', [
-          { query: quantile(0.99, queue.queueSeconds, { by: ['controller'] }), legend: '{{controller}}' },
+          quantile(0.99, queue.queueSeconds, { by: ['controller'] }),
         ]),
         lines('Retries', 'Keys added to the workqueue again after a failure, per second.', 'ops', [
-          { query: rate(queue.retries, { by: ['controller'] }), legend: '{{controller}}' },
+          rate(queue.retries, { by: ['controller'] }),
         ]),
       ],
     },
@@ -103,7 +103,7 @@ export const operatorDashboard: DashboardDefinition = {
       title: 'Leader election',
       panels: [
         stacked('Leader', 'A band in the color of the operator pod that is the leader.', [
-          { query: value(leader, 'max', { by: ['pod'] }), legend: '{{pod}}' },
+          value(leader, 'max', { by: ['pod'] }),
         ]),
       ],
     },
@@ -111,10 +111,10 @@ export const operatorDashboard: DashboardDefinition = {
       title: 'Watches',
       panels: [
         lines('Watch events', 'Watch events received per second, by resource.', 'ops', [
-          { query: rate(watch.events, { by: ['resource'] }), legend: '{{resource}}' },
+          rate(watch.events, { by: ['resource'] }),
         ]),
         lines('Cached objects by resource', 'Number of objects in the watch cache, by resource.', 'count', [
-          { query: value(watch.objects, 'max', { by: ['resource'] }), legend: '{{resource}}' },
+          value(watch.objects, 'max', { by: ['resource'] }),
         ]),
         lines('Lists and failures', 'Full lists, and failed list or watch requests, per second.', 'ops', [
           { query: orZero(rate(watch.lists)), legend: 'lists' },
@@ -126,13 +126,13 @@ export const operatorDashboard: DashboardDefinition = {
       title: 'API server',
       panels: [
         lines('Request rate', 'Requests to the API server per second, by status code.', 'ops', [
-          { query: rate(requests.requests, { by: ['code'] }), legend: '{{code}}' },
+          rate(requests.requests, { by: ['code'] }),
         ]),
         lines('Request latency', '99th percentile of API server request latency, by verb.', 's', [
-          { query: quantile(0.99, requests.seconds, { by: ['verb'] }), legend: '{{verb}}' },
+          quantile(0.99, requests.seconds, { by: ['verb'] }),
         ]),
         lines('Kubernetes events', 'Kubernetes events recorded per second, by result.', 'ops', [
-          { query: rate(eventMetrics.events, { by: ['result'] }), legend: '{{result}}' },
+          rate(eventMetrics.events, { by: ['result'] }),
         ]),
       ],
     },

@@ -3,7 +3,7 @@ import { backupMetrics } from '../../../workloads/order-book/backup/metrics.ts';
 import { DEPTH_LEVELS, orderBookMetrics } from '../../../workloads/order-book/metrics.ts';
 import { publisherMetrics } from '../../../workloads/order-book/publishing/metrics.ts';
 import { bookFailovers } from './annotations.ts';
-import { type DashboardDefinition, lines, needing, number, stacked } from './dashboard.ts';
+import { type DashboardDefinition, labeled, lines, needing, number, stacked } from './dashboard.ts';
 import { healthPanels, processRow, resourceVariables, serviceRow } from './parts.ts';
 import { orZero, promql, type Query, queriesOf, state } from './promql.ts';
 import { backupPods, bookPods, leadersOf } from './sources.ts';
@@ -17,7 +17,6 @@ const followerLag = value(book.replicationLag, 'max', { by: ['namespace', 'follo
 const ofLeader = queriesOf(leadersOf(bookPods, book.leads));
 const ofBackup = queriesOf(backupPods);
 const perBook = { by: ['namespace', 'name'] } as const;
-const legend = '{{namespace}}/{{name}}';
 
 const perSymbol = ['cluster', 'namespace', 'name', 'symbol'] as const;
 const best = (side: 'bid' | 'ask'): Query =>
@@ -53,21 +52,16 @@ export const orderBookDashboard: DashboardDefinition = {
       panels: needing(
         'trading',
         lines('Last price', 'Price of the most recent trade at each scrape, by symbol.', 'price', [
-          { query: ofLeader.value(book.lastPrice, 'max', { by: perSymbol }), legend: `${legend} {{symbol}}` },
+          ofLeader.value(book.lastPrice, 'max', { by: perSymbol }),
         ]),
         lines('Spread', 'Lowest ask minus highest bid, by symbol. It is absent while a side is empty.', 'short', [
-          { query: promql`${best('ask')} - ${best('bid')}`, legend: `${legend} {{symbol}}` },
+          promql`${best('ask')} - ${best('bid')}`,
         ]),
         lines(
           'Depth',
           `Visible quantity at the best ${DEPTH_LEVELS} price levels of each side that has orders.`,
           'short',
-          [
-            {
-              query: promql`${ofLeader.value(book.depth, 'max', { by: [...perSymbol, 'side'] })} > 0`,
-              legend: `${legend} {{symbol}} {{side}}`,
-            },
-          ],
+          [promql`${ofLeader.value(book.depth, 'max', { by: [...perSymbol, 'side'] })} > 0`],
         ),
       ),
     },
@@ -75,43 +69,31 @@ export const orderBookDashboard: DashboardDefinition = {
       title: 'Trading',
       panels: [
         lines('Commands', 'Commands (such as orders or cancellations) acknowledged per second, by kind.', 'ops', [
-          { query: rate(book.commands, { by: ['kind'] }), legend: '{{kind}}' },
+          rate(book.commands, { by: ['kind'] }),
         ]),
         lines('Command results', 'Commands acknowledged per second, by result.', 'ops', [
-          { query: rate(book.commands, { by: ['result'] }), legend: '{{result}}' },
+          rate(book.commands, { by: ['result'] }),
         ]),
         lines('Trades', 'Trades per second, by symbol.', 'ops', [
-          {
-            query: ofLeader.rate(book.trades, { by: ['namespace', 'name', 'symbol'] }),
-            legend: '{{namespace}}/{{name}} {{symbol}}',
-          },
+          ofLeader.rate(book.trades, { by: ['namespace', 'name', 'symbol'] }),
         ]),
         lines('Open orders', 'Number of resting orders, by symbol.', 'count', [
-          {
-            query: ofLeader.value(book.openOrders, 'max', { by: ['namespace', 'name', 'symbol'] }),
-            legend: '{{namespace}}/{{name}} {{symbol}}',
-          },
+          ofLeader.value(book.openOrders, 'max', { by: ['namespace', 'name', 'symbol'] }),
         ]),
         lines(
           'Acknowledgement latency',
           'Median and 99th percentile of the time from the arrival of a valid command to its acknowledgement, including the durable write.',
           's',
           [
-            {
-              query: quantile(0.5, book.acknowledgeSeconds, perBook),
-              legend: '{{namespace}}/{{name}} p50',
-            },
-            {
-              query: quantile(0.99, book.acknowledgeSeconds, perBook),
-              legend: '{{namespace}}/{{name}} p99',
-            },
+            labeled(quantile(0.5, book.acknowledgeSeconds, perBook), 'p50'),
+            labeled(quantile(0.99, book.acknowledgeSeconds, perBook), 'p99'),
           ],
         ),
         lines(
           'Rate-limited requests',
           'Requests per second that were rejected because the account exceeded its rate limit.',
           'ops',
-          [{ query: rate(book.rateLimited, perBook), legend }],
+          [rate(book.rateLimited, perBook)],
         ),
       ],
     },
@@ -121,7 +103,7 @@ export const orderBookDashboard: DashboardDefinition = {
         stacked(
           'Leader',
           'One band per order book, in the color of the member that leads it. After a leader change, two bands can overlap until the next scrape.',
-          [{ query: leads, legend: '{{namespace}}/{{pod}}' }],
+          [leads],
         ),
         lines(
           'Replication lag',
@@ -138,10 +120,10 @@ export const orderBookDashboard: DashboardDefinition = {
           ],
         ),
         lines('Failure tolerance', 'Number of voting members that can fail before the quorum is lost.', 'count', [
-          { query: state(resourceMetrics.failureTolerance, 'min', perBook), legend },
+          state(resourceMetrics.failureTolerance, 'min', perBook),
         ]),
         lines('Volume used', 'Share of the volume of each member that is in use.', 'percentunit', [
-          { query: value(book.volumeUsed, 'max', { by: ['namespace', 'pod'] }), legend: '{{namespace}}/{{pod}}' },
+          value(book.volumeUsed, 'max', { by: ['namespace', 'pod'] }),
         ]),
       ],
     },
@@ -154,27 +136,21 @@ export const orderBookDashboard: DashboardDefinition = {
           'Median and 99th percentile of the number of commands in one group commit to the journal.',
           'short',
           [
-            {
-              query: promql`ceil(${quantile(0.5, book.commitCommands, perBook)})`,
-              legend: '{{namespace}}/{{name}} p50',
-            },
-            {
-              query: promql`ceil(${quantile(0.99, book.commitCommands, perBook)})`,
-              legend: '{{namespace}}/{{name}} p99',
-            },
+            labeled(promql`ceil(${quantile(0.5, book.commitCommands, perBook)})`, 'p50'),
+            labeled(promql`ceil(${quantile(0.99, book.commitCommands, perBook)})`, 'p99'),
           ],
         ),
         lines('Pending commands', 'Number of commands waiting to be written to the journal.', 'count', [
-          { query: value(book.pending, 'sum', perBook), legend },
+          value(book.pending, 'sum', perBook),
         ]),
         lines('Write throughput', 'Bytes of commands flushed to the journal per second.', 'Bps', [
-          { query: rate(book.journalBytes, perBook), legend },
+          rate(book.journalBytes, perBook),
         ]),
         lines('Sequence number', 'Sequence number of the last durable command. It never decreases.', 'count', [
-          { query: value(book.sequence, 'max', perBook), legend },
+          value(book.sequence, 'max', perBook),
         ]),
         lines('Epoch', 'Epoch of the journal. It increases after each restart or leader change.', 'count', [
-          { query: value(book.epoch, 'max', perBook), legend },
+          value(book.epoch, 'max', perBook),
         ]),
       ],
     },
@@ -184,25 +160,25 @@ export const orderBookDashboard: DashboardDefinition = {
       panels: needing(
         'publishing',
         lines('Broker accepts trades', 'Whether the message broker accepts the trades of the leader.', 'flag', [
-          { query: ofLeader.value(publisher.up, 'min', perBook), legend },
+          ofLeader.value(publisher.up, 'min', perBook),
         ]),
         lines('Unpublished trades', 'Number of trades that the broker has not acknowledged.', 'count', [
-          { query: ofLeader.value(publisher.lag, 'max', perBook), legend },
+          ofLeader.value(publisher.lag, 'max', perBook),
         ]),
         lines(
           'Outbox size',
           'Size of the largest outbox. It grows on the volume while the broker is unavailable.',
           'bytes',
-          [{ query: value(publisher.outboxBytes, 'max', perBook), legend }],
+          [value(publisher.outboxBytes, 'max', perBook)],
         ),
         lines(
           'Publishing failures',
           'Broker sessions per second that failed. The Published condition gives the cause.',
           'ops',
-          [{ query: orZero(rate(publisher.failures, perBook), value(publisher.up, 'max', perBook)), legend }],
+          [orZero(rate(publisher.failures, perBook), value(publisher.up, 'max', perBook))],
         ),
         lines('Republished trades', 'Trades per second that were sent again because the broker lost them.', 'ops', [
-          { query: rate(publisher.lostTrades, perBook), legend },
+          rate(publisher.lostTrades, perBook),
         ]),
       ),
     },
@@ -214,35 +190,29 @@ export const orderBookDashboard: DashboardDefinition = {
           'Backup lag',
           'Number of commands that are not backed up yet and would be lost if all members lost their volumes.',
           'count',
-          [{ query: ofBackup.value(backup.lag, 'max', perBook), legend }],
+          [ofBackup.value(backup.lag, 'max', perBook)],
         ),
         lines('Backup delay', 'Time for which the oldest command that is not backed up has been waiting.', 's', [
-          { query: ofBackup.value(backup.lagSeconds, 'max', perBook), legend },
+          ofBackup.value(backup.lagSeconds, 'max', perBook),
         ]),
         lines('Backup gaps', 'Number of intervals in the recovery window that cannot be restored.', 'count', [
-          { query: ofBackup.value(backup.gaps, 'max', perBook), legend },
+          ofBackup.value(backup.gaps, 'max', perBook),
         ]),
         lines('Backup objects', 'Number of objects in the current backup history.', 'count', [
-          { query: ofBackup.value(backup.objects, 'max', perBook), legend },
+          ofBackup.value(backup.objects, 'max', perBook),
         ]),
         lines('Restore duration', 'Duration of the most recent restore that verified a backup.', 's', [
-          {
-            query: ofBackup.value(backup.restoreSeconds, 'max', perBook),
-            legend,
-          },
+          ofBackup.value(backup.restoreSeconds, 'max', perBook),
         ]),
         lines(
           'Backup failures',
           'Backup failures per second, by error code. Examples are an unavailable backup target or a restore that does not match the order book.',
           'ops',
           [
-            {
-              query: orZero(
-                promql`${ofBackup.rate(backup.failures, { by: ['namespace', 'name', 'code'] })} > 0`,
-                ofBackup.rate(backup.failures, perBook),
-              ),
-              legend: '{{namespace}}/{{name}} {{code}}',
-            },
+            orZero(
+              promql`${ofBackup.rate(backup.failures, { by: ['namespace', 'name', 'code'] })} > 0`,
+              ofBackup.rate(backup.failures, perBook),
+            ),
           ],
         ),
       ],

@@ -105,11 +105,9 @@ export function serviceRow(pods: Source): Row {
     title: 'HTTP service',
     isCollapsed: true,
     panels: [
-      lines('Request rate', 'HTTP requests per second, by status code.', 'ops', [
-        { query: rate(requests, { by: ['code'] }), legend: '{{code}}' },
-      ]),
+      lines('Request rate', 'HTTP requests per second, by status code.', 'ops', [rate(requests, { by: ['code'] })]),
       lines('Request rate by route', 'HTTP requests per second, by route pattern.', 'ops', [
-        { query: observations(requestSeconds, { by: ['route'] }), legend: '{{route}}' },
+        observations(requestSeconds, { by: ['route'] }),
       ]),
       lines(
         'Request latency',
@@ -131,22 +129,15 @@ export function processRow(pods: Source): Row {
     title: 'Processes',
     isCollapsed: true,
     panels: [
-      lines('CPU cores', 'CPU cores used by each pod.', 'short', [
-        { query: rate(cpuSeconds, { by: ['namespace', 'pod'] }), legend: '{{namespace}}/{{pod}}' },
-      ]),
+      lines('CPU cores', 'CPU cores used by each pod.', 'short', [rate(cpuSeconds, { by: ['namespace', 'pod'] })]),
       lines('Memory', 'Resident memory of each pod.', 'bytes', [
-        { query: value(residentBytes, 'sum', { by: ['namespace', 'pod'] }), legend: '{{namespace}}/{{pod}}' },
+        value(residentBytes, 'sum', { by: ['namespace', 'pod'] }),
       ]),
       lines(
         'Event loop delay',
         '99th percentile of Node.js event loop delay in each pod. A high value delays every response.',
         's',
-        [
-          {
-            query: value(gaugeOf('nodejs_eventloop_lag_p99_seconds'), 'max', { by: ['namespace', 'pod'] }),
-            legend: '{{namespace}}/{{pod}}',
-          },
-        ],
+        [value(gaugeOf('nodejs_eventloop_lag_p99_seconds'), 'max', { by: ['namespace', 'pod'] })],
       ),
     ],
   };

@@ -18,7 +18,11 @@ export interface Scope {
 }
 
 /** A function that renders a PromQL query for a scope. */
-export type Query = (scope: Scope) => string;
+export interface Query {
+  (scope: Scope): string;
+  /** The labels that tell its results apart. */
+  readonly by?: readonly string[] | undefined;
+}
 
 interface Selection<D extends MetricDefinition> {
   /** Labels to keep; one series per combination of their values. */
@@ -71,7 +75,7 @@ export function queriesOf(source: Source): Queries {
     quantile(q, metric, selection) {
       const by = [...(selection?.by ?? []), 'le'];
       const buckets = query(metric, 'sum', { ...selection, by, suffix: '_bucket', overWindow: 'rate' });
-      return promql`histogram_quantile(${q}, ${buckets})`;
+      return Object.assign(promql`histogram_quantile(${q}, ${buckets})`, { by: selection?.by });
     },
   };
 }
@@ -79,13 +83,16 @@ export function queriesOf(source: Source): Queries {
 /** Aggregates a gauge that the operator exports about resources. */
 export const state: Queries['value'] = queriesOf(resourceStatus).value;
 
-/** Combines queries, as in promql`${errors} / ${requests}`. */
+/** Combines queries, as in promql`${errors} / ${requests}`. The result has the labels of the first one. */
 export function promql(literals: TemplateStringsArray, ...parts: readonly (Query | number)[]): Query {
-  return (scope) => String.raw(literals, ...parts.map((part) => (typeof part === 'number' ? part : part(scope))));
+  const text: Query = (scope) =>
+    String.raw(literals, ...parts.map((part) => (typeof part === 'number' ? part : part(scope))));
+  return Object.assign(text, { by: parts.find((part) => typeof part !== 'number')?.by });
 }
 
 export function aggregate(aggregation: Aggregation, by: readonly string[], query: Query): Query {
-  return (scope) => `${aggregation}${by.length === 0 ? '' : ` by (${by.join(', ')})`} (${query(scope)})`;
+  const text: Query = (scope) => `${aggregation}${by.length === 0 ? '' : ` by (${by.join(', ')})`} (${query(scope)})`;
+  return Object.assign(text, { by });
 }
 
 /**

@@ -38,34 +38,22 @@ export const sequenceCounterDashboard: DashboardDefinition = {
       title: 'Numbers',
       panels: [
         lines('Issued numbers', 'Numbers issued to clients per second, by counter.', 'ops', [
-          {
-            query: rate(counter.numbers, { by: ['namespace', 'name', 'counter'] }),
-            legend: '{{namespace}}/{{name}} {{counter}}',
-          },
+          rate(counter.numbers, { by: ['namespace', 'name', 'counter'] }),
         ]),
         lines('High-water mark', 'First unreserved number of each counter. It never decreases.', 'count', [
-          {
-            query: value(counter.highWater, 'max', { by: ['namespace', 'name', 'counter'] }),
-            legend: '{{namespace}}/{{name}} {{counter}}',
-          },
+          value(counter.highWater, 'max', { by: ['namespace', 'name', 'counter'] }),
         ]),
         lines('Range used', 'Reserved share of the numbers of each counter that does not cycle.', 'percentunit', [
-          {
-            query: state(resourceMetrics.counterUsed, 'max', { by: ['namespace', 'name', 'counter'] }),
-            legend: '{{namespace}}/{{name}} {{counter}}',
-          },
+          state(resourceMetrics.counterUsed, 'max', { by: ['namespace', 'name', 'counter'] }),
         ]),
         lines('Reserved numbers', 'Numbers that are reserved but not yet issued, by pod and counter.', 'count', [
-          {
-            query: value(counter.reservedNumbers, 'sum', { by: ['namespace', 'pod', 'counter'] }),
-            legend: '{{namespace}}/{{pod}} {{counter}}',
-          },
+          value(counter.reservedNumbers, 'sum', { by: ['namespace', 'pod', 'counter'] }),
         ]),
         lines(
           'Waiting requests',
           'Number of requests waiting for numbers. A persistent backlog means that the ledger store is too slow.',
           'count',
-          [{ query: value(counter.waiting, 'sum', { by: ['namespace', 'pod'] }), legend: '{{namespace}}/{{pod}}' }],
+          [value(counter.waiting, 'sum', { by: ['namespace', 'pod'] })],
         ),
         lines(
           'Forwarded requests',
@@ -82,27 +70,19 @@ export const sequenceCounterDashboard: DashboardDefinition = {
           'Remaining lease time',
           'Time until the lease holder must stop issuing numbers unless it renews the lease.',
           's',
-          [
-            {
-              query: value(counter.leaseSeconds, 'max', { by: ['namespace', 'name'] }),
-              legend: '{{namespace}}/{{name}}',
-            },
-          ],
+          [value(counter.leaseSeconds, 'max', { by: ['namespace', 'name'] })],
         ),
         lines(
           'Epoch',
           'Number of times a replica has taken over the ledger. Each increase is a change of lease holder.',
           'count',
-          [{ query: value(counter.epoch, 'max', { by: ['namespace', 'name'] }), legend: '{{namespace}}/{{name}}' }],
+          [value(counter.epoch, 'max', { by: ['namespace', 'name'] })],
         ),
         stacked('Lease holder', 'One band per SequenceCounter, in the color of the pod that holds its lease.', [
-          { query: value(counter.holds, 'max', { by: ['namespace', 'pod'] }), legend: '{{namespace}}/{{pod}}' },
+          value(counter.holds, 'max', { by: ['namespace', 'pod'] }),
         ]),
         lines('Ledger calls', 'Calls to the ledger store per second, by operation and outcome.', 'ops', [
-          {
-            query: observations(counter.storeSeconds, { by: ['operation', 'outcome'] }),
-            legend: '{{operation}} {{outcome}}',
-          },
+          observations(counter.storeSeconds, { by: ['operation', 'outcome'] }),
         ]),
         lines(
           'etcd compaction overdue',
@@ -111,7 +91,7 @@ export const sequenceCounterDashboard: DashboardDefinition = {
           [{ query: value(counter.compactionOverdue, 'max'), legend: 'overdue' }],
         ),
         lines('Ledger latency', '99th percentile of the latency of calls to the ledger store, by operation.', 's', [
-          { query: quantile(0.99, counter.storeSeconds, { by: ['operation'] }), legend: '{{operation}}' },
+          quantile(0.99, counter.storeSeconds, { by: ['operation'] }),
         ]),
       ],
     },
