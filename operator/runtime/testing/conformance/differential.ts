@@ -3,6 +3,7 @@ import { ConfigMap, KubeApiError, type KubeClient, type KubeObject, type Resourc
 import { objectPath } from '../../kube/paths.ts';
 import { Widget } from './widget.ts';
 import type { CaseContext } from './world.ts';
+import { FAR_UID } from './world.ts';
 
 // Differential testing: sends the same random requests to two API servers and normalizes the responses for comparison.
 // Normalization replaces the values that a server chooses itself, such as UIDs, resourceVersions and timestamps.
@@ -213,7 +214,7 @@ export class Player {
       }
       case 'delete': {
         const [newest] = this.versions(command.kind, command.name).slice(-1);
-        const uid = newest?.metadata.uid ?? '11111111-2222-4333-8444-555555555555';
+        const uid = newest?.metadata.uid ?? FAR_UID;
         return this.client.delete(resources[command.kind], key(command.name), { preconditions: { uid } });
       }
       case 'list': {

@@ -15,6 +15,9 @@ import { collectionPath } from '../../kube/paths.ts';
 import { createLineSplitter } from '../../watch/lines.ts';
 import { Widget, widgetDefinition } from './widget.ts';
 
+/** A UID that no object has. */
+export const FAR_UID = '11111111-2222-4333-8444-555555555555';
+
 /** An API server under test. */
 export interface Bed {
   readonly cluster: Cluster;
@@ -33,8 +36,10 @@ export interface Seen {
 export interface Watching {
   /** The events received so far. */
   readonly seen: readonly Seen[];
-  /** Returns undefined while the watch runs, `'end'` if the server closed it cleanly, or the error that ended it. */
-  readonly over: () => unknown;
+  /** Waits until at least `count` events have arrived, and returns all of them. */
+  received(count: number): Promise<readonly Seen[]>;
+  /** Waits until the watch is over. Resolves to `'end'` if the server closed it cleanly, or to the error that ended it. */
+  ended(): Promise<unknown>;
   stop(): Promise<void>;
 }
 
@@ -49,8 +54,8 @@ export interface CaseContext {
   key(name: string): ObjectKey;
   configMap(name: string, data?: Record<string, string>, metadata?: object): ConfigMap;
   widget(name: string, spec?: Widget['spec'], metadata?: object): Widget;
-  /** Polls `read` until its result satisfies `holds`. Throws after `MAX_TRIES` attempts. */
-  eventually<T>(read: () => T | Promise<T>, holds: (value: T) => boolean): Promise<T>;
+  /** Polls `read` until its result satisfies `holds`, or by default is defined. Throws after `MAX_TRIES` attempts. */
+  eventually<T>(read: () => T | Promise<T>, holds?: (value: T) => boolean): Promise<T>;
   watch(resource: Resource, query: WatchQuery, accept?: string): Watching;
 }
 
@@ -65,11 +70,7 @@ export async function installWidgets(bed: Bed): Promise<void> {
       if (!isConflict(error)) throw error;
     });
   }
-  await eventually(
-    bed,
-    () => client.list(Widget).catch(() => undefined),
-    (found) => found !== undefined,
-  );
+  await eventually(bed, () => client.list(Widget).catch(() => undefined));
 }
 
 export async function createWorld(bed: Bed, namespace: string): Promise<CaseContext> {
@@ -96,14 +97,18 @@ export async function createWorld(bed: Bed, namespace: string): Promise<CaseCont
     }),
     eventually: (read, holds) => eventually(bed, read, holds),
     watch: (resource, query, accept) =>
-      startWatch(cluster, collectionPath(resource, namespace, { watch: true, ...query }), accept),
+      startWatch(bed, collectionPath(resource, namespace, { watch: true, ...query }), accept),
   };
 }
 
 /** At least 90 s on a real server, whose garbage collector discovers a new kind only every 30 s. */
 const MAX_TRIES = 4_500;
 
-async function eventually<T>(bed: Bed, read: () => T | Promise<T>, holds: (value: T) => boolean): Promise<T> {
+async function eventually<T>(
+  bed: Bed,
+  read: () => T | Promise<T>,
+  holds = (value: T): boolean => value !== undefined,
+): Promise<T> {
   for (let tries = 1; ; tries++) {
     const value = await read();
     if (holds(value)) return value;
@@ -113,14 +118,14 @@ async function eventually<T>(bed: Bed, read: () => T | Promise<T>, holds: (value
   }
 }
 
-function startWatch({ transport }: Cluster, path: string, accept?: string): Watching {
+function startWatch(bed: Bed, path: string, accept?: string): Watching {
   const seen: Seen[] = [];
   const stop = new AbortController();
   let over: unknown;
   const run = async (): Promise<void> => {
     const split = createLineSplitter();
     const options = { path, timeoutMs: 120_000, signal: stop.signal, ...(accept === undefined ? {} : { accept }) };
-    for await (const chunk of transport.stream(options)) {
+    for await (const chunk of bed.cluster.transport.stream(options)) {
       for (const line of split(chunk)) seen.push(JSON.parse(line) as Seen);
     }
   };
@@ -134,7 +139,13 @@ function startWatch({ transport }: Cluster, path: string, accept?: string): Watc
   );
   return {
     seen,
-    over: () => over,
+    received: (count) =>
+      eventually(
+        bed,
+        () => seen,
+        ({ length }) => length >= count,
+      ),
+    ended: () => eventually(bed, () => over),
     stop: () => {
       stop.abort(new Error('seen enough'));
       return running;
@@ -176,13 +187,11 @@ export async function createPod(world: CaseContext, name: string, spec: object):
     metadata: { name, namespace: world.namespace },
     spec: { containers: [{ name: 'a', image: 'a' }], ...spec },
   };
-  const created = await world.eventually(
-    () =>
-      world.client.create(Pod, pod).catch((error: unknown) => {
-        if (error instanceof KubeApiError && error.status === 403) return undefined;
-        throw error;
-      }),
-    (found) => found !== undefined,
+  const created = await world.eventually(() =>
+    world.client.create(Pod, pod).catch((error: unknown) => {
+      if (error instanceof KubeApiError && error.status === 403) return undefined;
+      throw error;
+    }),
   );
   return created ?? pod;
 }

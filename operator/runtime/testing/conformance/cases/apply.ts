@@ -2,9 +2,7 @@ import { expect } from 'vitest';
 import { ConfigMap, Deployment, type KubeObject } from '../../../kube/index.ts';
 import { objectPath } from '../../../kube/paths.ts';
 import { Widget } from '../widget.ts';
-import { type Case, type CaseContext, rejection } from '../world.ts';
-
-const FAR_UID = '11111111-2222-4333-8444-555555555555';
+import { type Case, type CaseContext, FAR_UID, rejection } from '../world.ts';
 
 const applyMap = (
   { client, configMap }: CaseContext,

@@ -2,9 +2,8 @@ import { expect } from 'vitest';
 import { ConfigMap, controllerReference, type KubeObject, Namespace, Pod } from '../../../kube/index.ts';
 import { objectPath } from '../../../kube/paths.ts';
 import { Widget } from '../widget.ts';
-import { type Case, type CaseContext, createPod, rejection } from '../world.ts';
+import { type Case, type CaseContext, createPod, FAR_UID, rejection } from '../world.ts';
 
-const FAR_UID = '11111111-2222-4333-8444-555555555555';
 const HELD = { finalizers: ['example.org/hold'] };
 
 const uidOf = ({ metadata }: KubeObject): string => metadata.uid ?? '';
@@ -85,10 +84,7 @@ export const deletionCases: readonly Case[] = [
       const watching = world.watch(Widget, { resourceVersion: held.metadata.resourceVersion });
       await world.client.mergePatch(Widget, world.key('a'), { metadata: { finalizers: null }, spec: { size: 77 } });
       await world.client.create(Widget, world.widget('b'));
-      const seen = await world.eventually(
-        () => watching.seen,
-        ({ length }) => length >= 2,
-      );
+      const seen = await watching.received(2);
       expect(seen.map(({ type, object }) => `${type} ${object.metadata.name}`)).toEqual(['DELETED a', 'ADDED b']);
       expect(Number(seen[0]?.object.metadata.resourceVersion)).toBeGreaterThan(Number(held.metadata.resourceVersion));
       await watching.stop();

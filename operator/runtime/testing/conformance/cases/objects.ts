@@ -2,9 +2,7 @@ import { expect } from 'vitest';
 import { ConfigMap, type KubeObject, Lease, Namespace } from '../../../kube/index.ts';
 import { collectionPath, objectPath } from '../../../kube/paths.ts';
 import { Widget } from '../widget.ts';
-import { type Case, rejection } from '../world.ts';
-
-const FAR_UID = '11111111-2222-4333-8444-555555555555';
+import { type Case, FAR_UID, rejection } from '../world.ts';
 
 export const objectCases: readonly Case[] = [
   {

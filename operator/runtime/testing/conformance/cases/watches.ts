@@ -8,6 +8,8 @@ const METADATA = 'application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1';
 const reported = ({ seen }: Watching): string[] =>
   seen.filter(({ type }) => type !== 'BOOKMARK').map(({ type, object }) => `${type} ${object.metadata.name}`);
 
+const untilReported = (world: CaseContext, watching: Watching, event: string): Promise<boolean> =>
+  world.eventually(() => reported(watching).includes(event), Boolean);
 const version = ({ object }: Seen): number => Number(object.metadata.resourceVersion);
 
 async function newest({ client, namespace }: CaseContext): Promise<string> {
@@ -23,12 +25,8 @@ async function changeThreeTimes({ client, widget, key }: CaseContext): Promise<v
 const changes = ['ADDED a', 'MODIFIED a', 'DELETED a'];
 
 /** Expects the watch to end with 410, which a server may send as the response status or as an ERROR event. */
-async function endsExpired(world: CaseContext, watching: Watching): Promise<void> {
-  await world.eventually(
-    () => watching.over(),
-    (over) => over !== undefined,
-  );
-  const over = watching.over();
+async function endsExpired(watching: Watching): Promise<void> {
+  const over = await watching.ended();
   const asAnswer = over instanceof KubeApiError ? over.status : undefined;
   const [last] = watching.seen.slice(-1);
   expect(asAnswer ?? (last?.object as { code?: unknown } | undefined)?.code).toBe(410);
@@ -40,10 +38,7 @@ export const watchCases: readonly Case[] = [
     run: async (world) => {
       const watching = world.watch(Widget, { resourceVersion: await newest(world) });
       await changeThreeTimes(world);
-      await world.eventually(
-        () => watching.seen,
-        ({ length }) => length >= 3,
-      );
+      await watching.received(3);
       expect(reported(watching)).toEqual(changes);
       const versions = watching.seen.map(version);
       expect(versions).toEqual([...versions].sort((a, b) => a - b));
@@ -56,10 +51,7 @@ export const watchCases: readonly Case[] = [
       const from = await newest(world);
       await changeThreeTimes(world);
       const watching = world.watch(Widget, { resourceVersion: from });
-      await world.eventually(
-        () => watching.seen,
-        ({ length }) => length >= 3,
-      );
+      await watching.received(3);
       expect(reported(watching)).toEqual(changes);
       await watching.stop();
     },
@@ -70,10 +62,7 @@ export const watchCases: readonly Case[] = [
       const { metadata } = await world.client.create(Widget, world.widget('a'));
       await world.client.mergePatch(Widget, world.key('a'), { spec: { size: 5 } });
       const watching = world.watch(Widget, { resourceVersion: metadata.resourceVersion });
-      await world.eventually(
-        () => watching.seen,
-        ({ length }) => length >= 1,
-      );
+      await watching.received(1);
       expect(reported(watching)).toEqual(['MODIFIED a']);
       await watching.stop();
     },
@@ -83,10 +72,7 @@ export const watchCases: readonly Case[] = [
     run: async (world) => {
       const watching = world.watch(Widget, { resourceVersion: await newest(world) });
       await changeThreeTimes(world);
-      const seen = await world.eventually(
-        () => watching.seen,
-        ({ length }) => length >= 3,
-      );
+      const seen = await watching.received(3);
       const [, modified, deleted] = seen;
       expect(deleted?.object).toMatchObject({ spec: { size: 5 } });
       expect(version(deleted as Seen)).toBeGreaterThan(version(modified as Seen));
@@ -101,10 +87,7 @@ export const watchCases: readonly Case[] = [
       await client.create(Widget, widget('a', { size: 4 }));
       await client.mergePatch(Widget, key('a'), { spec: { size: 4 } });
       await client.create(Widget, widget('b'));
-      await world.eventually(
-        () => reported(watching),
-        (events) => events.includes('ADDED b'),
-      );
+      await untilReported(world, watching, 'ADDED b');
       expect(reported(watching)).toEqual(['ADDED a', 'ADDED b']);
       await watching.stop();
     },
@@ -120,10 +103,7 @@ export const watchCases: readonly Case[] = [
       await client.mergePatch(Widget, key('a'), { spec: { size: 5 } });
       await client.mergePatch(Widget, key('a'), { metadata: { labels: { tier: 'back' } } });
       await client.mergePatch(Widget, key('a'), { spec: { size: 6 } });
-      const seen = await world.eventually(
-        () => watching.seen,
-        ({ length }) => length >= 3,
-      );
+      const seen = await watching.received(3);
       expect(reported(watching)).toEqual(changes);
       expect(seen[2]?.object.metadata.labels).toEqual({ tier: 'front' });
       expect(version(seen[2] as Seen)).toBeGreaterThan(version(seen[1] as Seen));
@@ -136,10 +116,7 @@ export const watchCases: readonly Case[] = [
       const query = { resourceVersion: await newest(world), fieldSelector: 'metadata.name=b' };
       const watching = world.watch(Widget, query);
       for (const name of ['a', 'b', 'c']) await world.client.create(Widget, world.widget(name));
-      await world.eventually(
-        () => watching.seen,
-        ({ length }) => length >= 1,
-      );
+      await watching.received(1);
       expect(reported(watching)).toEqual(['ADDED b']);
       await watching.stop();
     },
@@ -152,10 +129,7 @@ export const watchCases: readonly Case[] = [
       const watching = world.watch(ConfigMap, { resourceVersion });
       await client.create(ConfigMap, configMap(`far-${namespace}`, {}, { namespace: 'default' }));
       await client.create(ConfigMap, configMap('near'));
-      await world.eventually(
-        () => reported(watching),
-        (events) => events.includes('ADDED near'),
-      );
+      await untilReported(world, watching, 'ADDED near');
       expect(reported(watching)).not.toContain(`ADDED far-${namespace}`);
       await watching.stop();
     },
@@ -167,10 +141,7 @@ export const watchCases: readonly Case[] = [
       // A server that serves resourceVersion 0 from its watch cache may lag behind.
       const watching = world.watch(Widget, { resourceVersion });
       await world.client.create(Widget, world.widget('c'));
-      await world.eventually(
-        () => reported(watching),
-        (events) => events.includes('ADDED c'),
-      );
+      await untilReported(world, watching, 'ADDED c');
       expect(reported(watching).sort()).toEqual(['ADDED a', 'ADDED b', 'ADDED c']);
       await watching.stop();
     },
@@ -184,20 +155,14 @@ export const watchCases: readonly Case[] = [
         resourceVersionMatch: 'NotOlderThan',
         allowWatchBookmarks: true,
       });
-      const seen = await world.eventually(
-        () => watching.seen,
-        ({ length }) => length >= 3,
-      );
+      const seen = await watching.received(3);
       expect(reported(watching)).toEqual(['ADDED a', 'ADDED b']);
       expect([seen[2]?.type, seen[2]?.object.metadata.annotations]).toEqual([
         'BOOKMARK',
         { 'k8s.io/initial-events-end': 'true' },
       ]);
       await world.client.create(Widget, world.widget('c'));
-      await world.eventually(
-        () => reported(watching),
-        (events) => events.includes('ADDED c'),
-      );
+      await untilReported(world, watching, 'ADDED c');
       await watching.stop();
     },
   },
@@ -209,11 +174,7 @@ export const watchCases: readonly Case[] = [
       const bookmarksOfOneWatch = async (): Promise<Seen[]> => {
         const watching = world.watch(Widget, query);
         await world.client.create(Widget, world.widget(`w-${created++}`));
-        await world.eventually(
-          () => watching.over(),
-          (over) => over !== undefined,
-        );
-        expect(watching.over()).toBe('end');
+        expect(await watching.ended()).toBe('end');
         return watching.seen.filter(({ type }) => type === 'BOOKMARK');
       };
       // Bookmarks are best effort: a real server that is busy during the last two seconds of a watch sends none.
@@ -229,10 +190,7 @@ export const watchCases: readonly Case[] = [
     name: 'a watch without bookmarks gets none',
     run: async (world) => {
       const watching = world.watch(Widget, { resourceVersion: await newest(world), timeoutSeconds: 3 });
-      await world.eventually(
-        () => watching.over(),
-        (over) => over !== undefined,
-      );
+      await watching.ended();
       expect(watching.seen).toEqual([]);
     },
   },
@@ -241,18 +199,14 @@ export const watchCases: readonly Case[] = [
     run: async (world) => {
       await changeThreeTimes(world);
       await world.compact();
-      await endsExpired(world, world.watch(Widget, { resourceVersion: 1 }));
+      await endsExpired(world.watch(Widget, { resourceVersion: 1 }));
     },
   },
   {
     name: 'a watch from an invalid version is rejected',
     run: async (world) => {
       const watching = world.watch(Widget, { resourceVersion: 'soon' });
-      await world.eventually(
-        () => watching.over(),
-        (over) => over !== undefined,
-      );
-      expect(watching.over()).toMatchObject({ name: 'KubeApiError' });
+      expect(await watching.ended()).toMatchObject({ name: 'KubeApiError' });
     },
   },
   {
@@ -261,10 +215,7 @@ export const watchCases: readonly Case[] = [
       const future = Number(await newest(world)) + 1_000_000;
       const watching = world.watch(Widget, { resourceVersion: future, timeoutSeconds: 2 });
       await world.client.create(Widget, world.widget('a'));
-      await world.eventually(
-        () => watching.over(),
-        (over) => over !== undefined,
-      );
+      await watching.ended();
       expect(reported(watching)).toEqual([]);
     },
   },
@@ -273,10 +224,7 @@ export const watchCases: readonly Case[] = [
     run: async (world) => {
       const watching = world.watch(Widget, { resourceVersion: await newest(world) }, METADATA);
       await world.client.create(Widget, world.widget('a', { size: 4 }));
-      const [event] = await world.eventually(
-        () => watching.seen,
-        ({ length }) => length >= 1,
-      );
+      const [event] = await watching.received(1);
       expect(event?.object.kind).toBe('PartialObjectMetadata');
       expect(Object.keys(event?.object ?? {}).sort()).toEqual(['apiVersion', 'kind', 'metadata']);
       await watching.stop();
