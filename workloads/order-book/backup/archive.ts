@@ -133,6 +133,11 @@ export class Archive {
     return rangeOf(await this.contents());
   }
 
+  /** Resolves to the time up to which this history can be restored, or to 0 if it has no snapshot. */
+  async lastBackupMs(): Promise<number> {
+    return Date.parse((await this.range())?.toTime ?? '') || 0;
+  }
+
   /** Lists the IDs of all histories under the same namespace and name, including this one. */
   siblings(): Promise<string[]> {
     return this.target.directories(`${posix.dirname(this.folder)}/`);

@@ -156,7 +156,7 @@ test.for(['uid-2', 'restored', 'unrelated'])('a restore takes the later history 
   const progress = { entry: 1, epoch: 1, lastSequence: point.sequence };
   await later.writeSnapshot(point, { progress, content: encodeExchange(exchange) }, rig.keys.current);
   await later.writeWatermark(point, rig.keys.current);
-  if (uid === 'restored') await later.ownership.update((record) => claim(record, later.path, rig.archive().path));
+  if (uid !== 'unrelated') await later.ownership.update((record) => claim(record, later.path, rig.archive().path));
   const restored = await restoreNewBook();
   expect(restored.exchange.sequence).toBeGreaterThan(exchange.sequence);
   if (uid === 'unrelated') expect(restored.report).toEqual([expect.stringContaining('unrelated has later backups')]);

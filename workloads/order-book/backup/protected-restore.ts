@@ -36,11 +36,11 @@ export async function protectedRestore(source: Archive, request: RestoreRequest)
 }
 
 async function restoreReplacing(replaced: Archive, archive: Archive, limit: Limit): Promise<Restored> {
-  const { stoppedAt, entry } = await replaced.fence.inspect();
+  const { stoppedAt, entry, mayHaveContinued } = await replaced.fence.inspect();
   const promotions = entry.promotions?.length ?? 0;
   const hasStopped = stoppedAt === (await replaced.contents()).end;
   const undone = await readSuccessors((entry.undone ?? []).map((folder) => replaced.other(folder)));
-  const isUnchecked = promotions > 0 ? undone.states.length === 0 || undone.isUnchecked : entry.isLost === true;
+  const isUnchecked = promotions > 0 ? undone.states.length === 0 || undone.isUnchecked : mayHaveContinued;
   const unarchived = hasStopped && promotions === 0 ? undefined : { floor: entry.floor, promotions };
   const ending = { successors: undone.states, isUnchecked, unarchived };
   const { restored, warnings, details } = await previewRestoreInPlace(archive, limit, replaced, ending);
@@ -74,8 +74,8 @@ async function restoreAsNewBook(
   // Sequence numbers are comparable only within a timeline.
   const isLater = readable !== undefined && (readable.sequence > sequence || (isNewestInSource && !hasOneTimeline));
   const latest = isLater ? readable : undefined;
-  const last = links.at(-1);
-  const isUnchecked = problem !== undefined || successors.isUnchecked || last?.entry.isLost === true;
+  const current = links.at(-1);
+  const isUnchecked = problem !== undefined || successors.isUnchecked || current?.mayHaveContinued === true;
   const unarchived = { floor, silentMs: nowMs - endMs };
   continueHistory(exchange, { latest, successors: successors.states, isUnchecked, unarchived });
 
@@ -85,8 +85,8 @@ async function restoreAsNewBook(
     const cause = `The newest state of ${source.description} cannot be restored: ${problem.message}`;
     report.push(`The commands after ${checked} could not be checked. ${UNCHECKED_ADVICE} ${cause}`);
   }
-  if (last?.entry.isLost === true)
-    report.push(`The order book of ${last.archive.description} may have continued elsewhere. ${UNCHECKED_ADVICE}`);
+  if (current?.mayHaveContinued === true)
+    report.push(`The order book of ${current.archive.description} may have continued elsewhere. ${UNCHECKED_ADVICE}`);
   for (const uid of later)
     report.push(`The history ${uid} has later backups, which were not checked. ${UNCHECKED_ADVICE}`);
   if (isLater)

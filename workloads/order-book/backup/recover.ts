@@ -166,8 +166,7 @@ function unusable(directory: string, error: NodeJS.ErrnoException): CodedError {
 /** Rejects unless the writer of `source` stops, because a restore that replaces it would lack its later commands. */
 export async function requireStop(source: Archive, clock: Clock): Promise<void> {
   const limitMs = 1_000 * DEFAULT_FENCE_TIMEOUT_SECONDS;
-  const hasStopped = async (): Promise<boolean> =>
-    clock.now() - (Date.parse((await source.range())?.toTime ?? '') || 0) >= limitMs;
+  const hasStopped = async (): Promise<boolean> => clock.now() - (await source.lastBackupMs()) >= limitMs;
   if (!source.isShared || (await until(clock, { limitMs, everyMs: 3_000 }, hasStopped))) return;
   const message = `${source.description} is still being written. Stop its order book, or give this one another name or backup target.`;
   throw new CodedError(errors.backupOwnership, message);

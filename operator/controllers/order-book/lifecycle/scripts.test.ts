@@ -43,6 +43,17 @@ const scripts = [
       ['primary', 'rebuild the cluster', 0.12, 7],
     ],
   },
+  {
+    name: 'a forced promotion from a target that has lost the ownership record repeats no payout',
+    setup: { storageClass: 'offline', sharesNamespace: false, hasBalances: true },
+    steps: [
+      ['standby', 'create the standby', 0.23, 4],
+      ['primary', 'change the backup prefix', 0.7, 7],
+      ['standby', 'delete the ownership record', 0.47, 12],
+      ['standby', 'lose two volumes', 0.21, 4],
+      ['primary', 'restore to a new book of the same name', 0.2, 2],
+    ],
+  },
 ] as const;
 
 test.for(scripts)('$name', { timeout: 120_000 }, async ({ setup, steps }) => {

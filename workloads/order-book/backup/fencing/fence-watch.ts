@@ -49,9 +49,9 @@ const CHECK_MS = 15_000;
  * earlier one that the data belongs to. An OrderBook gets a new history with each new UID and each new timeline.
  */
 export class FenceWatch {
+  readonly writer: RecordWriter;
   private readonly archive: Archive;
   private readonly clock: Clock;
-  private readonly writer: RecordWriter;
   private readonly successors: LeaseWatch;
   private result: Result | undefined;
   /** What the last check reports if it has failed. */
@@ -76,8 +76,8 @@ export class FenceWatch {
     return this.failure?.conflict === undefined && this.result !== undefined && this.result.fenced === undefined;
   }
 
-  get hasLease(): boolean {
-    return this.result?.leased !== undefined && this.failure?.conflict === undefined;
+  get leased(): Result['leased'] {
+    return this.failure?.conflict === undefined ? this.result?.leased : undefined;
   }
 
   get isHistoryLost(): boolean {
@@ -93,16 +93,6 @@ export class FenceWatch {
     const { description: fenceLocation } = fenced ?? archive;
     const isFenced = fenced !== undefined;
     return { ...problems, ...backupReport.write({ isFenced, fenceLocation, fenceCheck: check }) };
-  }
-
-  /** Resolves to the recorded timeout, which is 0 if there is none, or to undefined if the lease was not renewed. */
-  async renew(): Promise<number | undefined> {
-    const lease = await this.writer.renew(this.result?.leased ?? []);
-    return lease && (lease.timeoutSeconds ?? 0);
-  }
-
-  leave(): Promise<void> {
-    return this.writer.leave();
   }
 
   /** Resolves to whether it checked for a new question. The caller must have read the questions before the call. */

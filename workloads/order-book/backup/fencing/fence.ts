@@ -10,7 +10,7 @@ import type { Target } from '../target.ts';
 
 const MAX_STANDBYS = 16;
 
-type RecordedHistory = Readonly<{ path: string; description: string; ownership: RecordStore }>;
+type RecordedHistory = Readonly<{ path: string; description: string; isShared: boolean; ownership: RecordStore }>;
 
 /** What the ownership record says about one history. */
 export interface RecordedState<Archive> {
@@ -24,6 +24,8 @@ export interface RecordedState<Archive> {
   readonly successor: Successor | undefined;
   /** Whether another order book holds the fence, or is still recorded as the successor. */
   readonly isReplaced: boolean;
+  /** Whether the order book may have continued in a way that this target does not show, or no longer shows. */
+  readonly mayHaveContinued: boolean;
   readonly hasStandby: boolean;
   /** The last command, while all members are paused. */
   readonly stoppedAt: number | undefined;
@@ -66,6 +68,7 @@ export class Fence<Archive extends RecordedHistory> {
       id,
       successor: isHolder ? successor : undefined,
       isReplaced: this.isPresent || (isHolder && successor !== undefined),
+      mayHaveContinued: entry.isLost === true || (this.archive.isShared && !isClaimed(entry)),
       hasStandby: this.isPresent || successor !== undefined || standbys.some((one) => one.enrolledMs !== undefined),
       stoppedAt: stop?.hasEnded === true ? undefined : stop?.sequence,
       timeoutSeconds: (lease ?? legacy)?.timeoutSeconds,

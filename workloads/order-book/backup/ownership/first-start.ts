@@ -96,14 +96,12 @@ function isIgnored({ ignoredHistory }: FirstStart, links: readonly Link[]): bool
 
 async function conflictWith(current: Link, unrelated: Link[], start: FirstStart, data?: OwnershipConflict['data']) {
   const { nowMs = Number.POSITIVE_INFINITY } = start;
-  const describe = async ({ archive, entry, holder }: Link) => {
+  const describe = async ({ archive, entry, holder, mayHaveContinued }: Link) => {
     const lastTime = (await archive.range())?.toTime;
     // This compares the clocks of two sites, so it is only advice.
     const silentMs = nowMs - Math.max(entry.lease?.renewedMs ?? 0, Date.parse(lastTime ?? '') || 0);
     const isLive = archive.isShared && holder === undefined && silentMs < 1_000 * DEFAULT_FENCE_TIMEOUT_SECONDS;
-    // Only the record would show a promotion to another name.
-    const mayBeReplaced = entry.isLost === true || (archive.isShared && !isClaimed(entry));
-    return { folder: archive.path, lastTime: mayBeReplaced ? undefined : lastTime, ...(isLive && { isLive }) };
+    return { folder: archive.path, lastTime: mayHaveContinued ? undefined : lastTime, ...(isLive && { isLive }) };
   };
   const others = await Promise.all(unrelated.map(describe));
   const conflict = { ...(await describe(current)), ...(others.length > 0 && { others }), ...(data && { data }) };

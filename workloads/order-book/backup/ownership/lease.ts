@@ -19,7 +19,7 @@ export class LeaseWatch {
 
   /** Call it after each read of the histories. The backups in `newest` show whether a writer without a lease runs. */
   async observe(histories: readonly FenceState[], newest: Archive): Promise<'renewed' | 'held' | 'expired'> {
-    const lastBackupMs = Date.parse((await newest.range())?.toTime ?? '') || 0;
+    const lastBackupMs = await newest.lastBackupMs();
     const timeouts = histories.flatMap(({ timeoutSeconds }) => timeoutSeconds ?? []);
     const renewals = histories.map(({ entry: { folder, lease }, holder, timeoutSeconds }, index) => {
       if (timeoutSeconds === undefined) return [folder, index === histories.length - 1 && lastBackupMs];

@@ -58,13 +58,13 @@ async function recreationOf(archive: Archive, follower: Follower | undefined): P
       nextTimeline(archive.history, [archive.other(entry.folder).history]) === undefined,
   );
   if (candidates.length === 0) return undefined;
-  const stoppedMs = Date.parse((await archive.range())?.toTime ?? '');
+  const stoppedMs = await archive.lastBackupMs();
   let unstarted: Archive | undefined;
   for (const { folder } of candidates.toReversed()) {
     const candidate = archive.other(folder);
     const range = await candidate.range();
     if (range === undefined) unstarted ??= candidate;
-    else if (!(stoppedMs > Date.parse(range.fromTime) + OVERLAP_MS)) return candidate;
+    else if (stoppedMs <= Date.parse(range.fromTime) + OVERLAP_MS) return candidate;
   }
   return unstarted;
 }

@@ -58,8 +58,7 @@ export class RecordWriter {
     const { archive, clock } = this;
     const hasStandby = all.some((one) => one.hasStandby);
     const canAcknowledge = hasStandby && timeoutSeconds !== undefined;
-    const range = all.some(({ entry }) => entry.isLost) ? await archive.range() : undefined;
-    const archivedMs = Date.parse(range?.toTime ?? '');
+    const archivedMs = all.some(({ entry }) => entry.isLost) ? await archive.lastBackupMs() : 0;
     let record = await archive.ownership.update((latest) =>
       claim(this.withLostEntries(latest, archive.ownership), archive.path, predecessor),
     );

@@ -324,14 +324,15 @@ export class BackupService {
   private async renewLease(): Promise<void> {
     const { clock, openRenewal } = this.options;
     const { pods, pins } = this.members;
-    if (!this.fences.hasLease) return;
+    if (this.fences.leased === undefined) return;
     const opened = await Promise.all(pods.map((pod) => openRenewal(pod, pins).catch(() => undefined)));
     const renewals = opened.filter((one) => one !== undefined);
     // Without a member, the lease must expire, so that the standby can be promoted.
     if (renewals.length === 0) return;
     let seconds: number | undefined;
     try {
-      seconds = await this.fences.renew();
+      const lease = await this.fences.writer.renew(this.fences.leased ?? []);
+      seconds = lease && (lease.timeoutSeconds ?? 0);
       this.renewedMs = clock.monotonic();
     } finally {
       for (const renewal of renewals) renewal.end(seconds);
@@ -343,7 +344,7 @@ export class BackupService {
     const { leases, log } = this.options;
     try {
       if (this.location !== undefined && (await leases.members()).backupLocation !== this.location)
-        await this.fences.leave();
+        await this.fences.writer.leave();
     } catch (error) {
       log.warn({ err: error }, 'cannot record whether the order book leaves its backup target');
     }

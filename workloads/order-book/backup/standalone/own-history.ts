@@ -112,7 +112,7 @@ export async function holdHistory(own: Archive, directory: string, step: 'start'
   if (seen?.id === id && step === 'run') return;
   let isFree = seen === undefined || seen.id === id;
   if (!isFree && step === 'start') {
-    const backedUpMs = Date.parse((await own.range())?.toTime ?? '') || 0;
+    const backedUpMs = await own.lastBackupMs();
     isFree = seen?.startedMs === undefined || nowMs - Math.max(seen.startedMs, backedUpMs) > SILENT_MS;
   }
   const copy = step === 'stop' ? { id } : { id, startedMs: nowMs };

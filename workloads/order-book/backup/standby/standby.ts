@@ -82,12 +82,7 @@ export class Standby {
 
   /** Resolves to the final state if the standby is promoted. */
   private async step(directives: StandbyDirectives): Promise<Restored | undefined> {
-    const {
-      isPromotionRequested,
-      mayPromoteUnconfirmed = false,
-      isPromotionForced: isForced = false,
-      shape,
-    } = directives;
+    const { isPromotionRequested, mayPromoteUnconfirmed = false, isPromotionForced: isForced = false } = directives;
     const { log, recoveryId } = this.options;
     let primary = await this.findPrimary(directives);
     // A promotion that has written a fence must finish, even if the request was withdrawn.
@@ -95,7 +90,7 @@ export class Standby {
       this.hasFence = false;
       const lease = await this.lease.observe(primary.open, primary.source);
       // Catch up first, so that a standby that cannot take over does not stop the primary.
-      await this.follow(primary, shape);
+      await this.follow(primary, directives.shape);
       if (!isPromotionRequested || !(primary.isConfirmed || mayPromoteUnconfirmed)) return undefined;
       // A refusal lasts, because the request must not take effect by surprise in a later outage of the primary.
       if (this.request === 'none') this.request = 'requested';
@@ -166,7 +161,7 @@ export class Standby {
     const unarchived = await recordPromotion(this.options, primary, lastArchived, isOrderly);
     // An order book that was restored from the source may have claimed it before the record named this one.
     if ((await this.findPrimary({ isPromotionRequested: true })).unfenced.length > 0) return undefined;
-    const isUnchecked = open.at(-1)?.entry.isLost === true;
+    const isUnchecked = open.at(-1)?.mayHaveContinued === true;
     continueHistory(restored.exchange, { unarchived, isUnchecked });
     const report = isUnchecked ? uncheckedAccounts(restored.exchange) : [];
     return { ...restored, history: source.history, sequence: lastArchived, report };
