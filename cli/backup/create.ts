@@ -42,7 +42,7 @@ export async function createBackup(session: Session, book: string, flags: Create
   await session.client.create(Backup, request).catch((error: unknown) => {
     throw isConflict(error) ? new Error(`Backup ${name} already exists. Choose another --name`) : error;
   });
-  const backup = await waitFor(session, { what: `obb/${name}`, timeoutSeconds: flags.timeout }, async () =>
+  const backup = await waitFor(session, `obb/${name}`, flags.timeout, async () =>
     backupProgress(await getNamed(session, Backup, name), await session.client.get(OrderBook, keyOf(source))),
   );
   session.print(`Backup ${name} completed. ${currentCondition(backup, 'Ready')?.message}`);

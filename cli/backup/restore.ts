@@ -31,8 +31,9 @@ function restoreProgress(book: OrderBook): Progress<OrderBook> {
 /** Creates an order book that has `spec.bootstrap`, and resolves to it once it is restored. */
 export async function createRestored(session: Session, book: OrderBook, timeoutSeconds: number): Promise<OrderBook> {
   const { name } = (await session.client.create(OrderBook, book)).metadata;
-  const wait = { what: `ob/${name} to be restored`, timeoutSeconds };
-  return waitFor(session, wait, async () => restoreProgress(await getNamed(session, OrderBook, name)));
+  return waitFor(session, `ob/${name} to be restored`, timeoutSeconds, async () =>
+    restoreProgress(await getNamed(session, OrderBook, name)),
+  );
 }
 
 export async function restore(

@@ -60,7 +60,7 @@ export async function acceptGap(
     await runInMember(session, { pod, script: DELETE_OUTBOX, timeoutSeconds });
   }
   await session.client.mergePatch(OrderBook, key, patch);
-  await waitFor(session, { what: `ob/${key.name} to publish`, timeoutSeconds }, async () => {
+  await waitFor(session, `ob/${key.name} to publish`, timeoutSeconds, async () => {
     const book = await getNamed(session, OrderBook, key.name);
     const [ready, published] = [readiness(book), currentCondition(book, 'Published')];
     return 'waiting' in ready || published?.status === 'True' ? ready : waitingOn(published);

@@ -18,13 +18,10 @@ async function checkStandby(session: Session, book: OrderBook, timeout: number):
   // A demotion that has begun is only followed.
   if (book.status?.transition?.type === 'Demotion') return undefined;
   const key = { namespace: session.namespace, name: backupName(book.metadata.name) };
-  const wait = {
-    what: `a standby of ob/${book.metadata.name}`,
-    timeoutSeconds: Math.min(timeout, FIND_STANDBY_SECONDS),
-  };
+  const timeoutSeconds = Math.min(timeout, FIND_STANDBY_SECONDS);
   let check: PreflightCheck | undefined;
   try {
-    await waitFor(session, wait, async () => {
+    await waitFor(session, `a standby of ob/${book.metadata.name}`, timeoutSeconds, async () => {
       check = standbyCheck(book, backupReport.read(await session.client.get(Lease, key)));
       return check?.problem === undefined ? { done: true } : { waiting: 'the backup pod has not reported one yet' };
     });

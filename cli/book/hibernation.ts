@@ -39,7 +39,7 @@ export async function hibernate(session: Session, reference: string, { timeout }
   checkHibernation(live);
   const annotations = bookRequests.patch({ hibernate: true });
   await session.client.mergePatch(OrderBook, keyOf(live.book), { metadata: { annotations } });
-  const book = await waitFor(session, { what: `ob/${name} to hibernate`, timeoutSeconds: timeout }, async () =>
+  const book = await waitFor(session, `ob/${name} to hibernate`, timeout, async () =>
     hibernationProgress(await readLiveBook(session, name)),
   );
   session.print(`OrderBook ${name} is hibernated. Its volumes are kept.`);
@@ -57,15 +57,11 @@ export async function wake(session: Session, reference: string, { timeout }: Fla
   if (sleeping.spec.suspend === true) throw new Error(`OrderBook ${key.name} is suspended. Remove spec.suspend`);
   const annotations = bookRequests.patch({ hibernate: undefined, wakeAtMs: session.clock.now() });
   await session.client.mergePatch(OrderBook, key, { metadata: { annotations } });
-  const { status } = await waitFor<OrderBook>(
-    session,
-    { what: `ob/${key.name} to be ready`, timeoutSeconds: timeout },
-    async () => {
-      const book = await getNamed(session, OrderBook, key.name);
-      if (neverReady.includes(book.status?.phase ?? '')) return { done: book };
-      return currentCondition(book, 'Ready')?.reason === 'Hibernated' ? waitingOn(undefined) : readiness(book);
-    },
-  );
+  const { status } = await waitFor<OrderBook>(session, `ob/${key.name} to be ready`, timeout, async () => {
+    const book = await getNamed(session, OrderBook, key.name);
+    if (neverReady.includes(book.status?.phase ?? '')) return { done: book };
+    return currentCondition(book, 'Ready')?.reason === 'Hibernated' ? waitingOn(undefined) : readiness(book);
+  });
   const phase = status?.phase ?? '';
   session.print(`OrderBook ${key.name} is ${neverReady.includes(phase) ? `awake, in phase ${phase}` : 'ready'}.`);
 }

@@ -63,7 +63,7 @@ export async function sendToLeader<Body>(
   const token = tokenFile === undefined ? undefined : await readToken(tokenFile);
   let next = 0;
   let inDoubt: LeaderRequest | undefined;
-  await waitFor(session, { what: 'the leader to confirm the request', timeoutSeconds }, async () => {
+  await waitFor(session, 'the leader to confirm the request', timeoutSeconds, async () => {
     if (inDoubt?.isUnrepeatable) throw new Error(`the leader did not confirm the request. ${inDoubt.advice}`);
     const { book, leader } = await readLiveBook(session, reference);
     rejectHibernated(book);

@@ -45,13 +45,10 @@ async function withdrawRefused(session: Session, book: OrderBook): Promise<void>
   const isRefused = (one: OrderBook): boolean => currentCondition(one, 'Ready')?.reason === 'PromotionRefused';
   if (!isRefused(book) || bookRequests.read(book).earlierHistory?.action === 'restore') return;
   await annotate(session, book, { promote: undefined });
-  await waitFor(
-    session,
-    { what: 'the refused request to be withdrawn', timeoutSeconds: WITHDRAWAL_SECONDS },
-    async () =>
-      isRefused(await getNamed(session, OrderBook, book.metadata.name))
-        ? { waiting: 'the standby has not responded yet' }
-        : { done: undefined },
+  await waitFor(session, 'the refused request to be withdrawn', WITHDRAWAL_SECONDS, async () =>
+    isRefused(await getNamed(session, OrderBook, book.metadata.name))
+      ? { waiting: 'the standby has not responded yet' }
+      : { done: undefined },
   );
 }
 
@@ -73,18 +70,14 @@ export async function promote(
     annotate(session, book, { promote: history, promoteUnconfirmed: force ? history : undefined });
   if (!force) await withdrawRefused(session, book);
   await request(currentHistory(book));
-  const { status } = await waitFor(
-    session,
-    { what: `ob/${name} to be promoted`, timeoutSeconds: timeout },
-    async () => {
-      const latest = await getNamed(session, OrderBook, name);
-      const reason = currentCondition(latest, 'Ready')?.reason;
-      const isRefused = !force && (reason === 'StandbyUnconfirmed' || reason === 'PromotionRefused');
-      if (isRefused || currentCondition(latest, 'Stalled')?.status === 'True') await request(undefined);
-      if (isRefused) throw refusal(latest);
-      return promotionProgress(latest);
-    },
-  ).catch((error: unknown) => {
+  const { status } = await waitFor(session, `ob/${name} to be promoted`, timeout, async () => {
+    const latest = await getNamed(session, OrderBook, name);
+    const reason = currentCondition(latest, 'Ready')?.reason;
+    const isRefused = !force && (reason === 'StandbyUnconfirmed' || reason === 'PromotionRefused');
+    if (isRefused || currentCondition(latest, 'Stalled')?.status === 'True') await request(undefined);
+    if (isRefused) throw refusal(latest);
+    return promotionProgress(latest);
+  }).catch((error: unknown) => {
     if (!(error instanceof PendingError)) throw error;
     const withdraw = `kubectl annotate ob/${name} -n ${namespace} ${bookRequests.keyOf('promote')}-`;
     throw new PendingError(

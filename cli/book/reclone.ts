@@ -61,11 +61,10 @@ export async function reclone(
   const target = await confirmPlan(session, book, pod, timeout);
   const metadata = { uid: target.pod.metadata.uid, annotations: podRequests.patch({ reclone: true }) };
   await client.mergePatch(Pod, keyOf(target.pod), { metadata });
-  const wait = {
-    what: `${target.name} to be recloned`,
-    timeoutSeconds: timeout - (clock.monotonic() - startMs) / 1_000,
-  };
-  await waitFor(session, wait, async () => recloneProgress(await readLiveBook(session, book), target));
+  const secondsLeft = timeout - (clock.monotonic() - startMs) / 1_000;
+  await waitFor(session, `${target.name} to be recloned`, secondsLeft, async () =>
+    recloneProgress(await readLiveBook(session, book), target),
+  );
   print(`${target.name} has a new volume and has caught up with the leader.`);
 }
 
@@ -76,7 +75,7 @@ export async function reclone(
  */
 async function confirmPlan(session: Session, book: string, pod: string, timeoutSeconds: number): Promise<Target> {
   let renewals: ReadonlyMap<string, string | undefined> | undefined;
-  return waitFor<Target>(session, { what: 'a heartbeat from the other members', timeoutSeconds }, async () => {
+  return waitFor<Target>(session, 'a heartbeat from the other members', timeoutSeconds, async () => {
     const live = await readLiveBook(session, book);
     const waiting = transientProblem(live, pod);
     if (waiting !== undefined) {

@@ -56,7 +56,7 @@ export async function switchover(session: Session, reference: string, { to, time
   await request(successor);
   let takenAtMs: number | undefined;
   try {
-    await waitFor(session, { what: `${successor} to become the leader`, timeoutSeconds: timeout }, async () => {
+    await waitFor(session, `${successor} to become the leader`, timeout, async () => {
       const lease = await client.get(Lease, key);
       if (lease?.spec?.holderIdentity === successor) return { done: true };
       if (leaderRequests.read(lease).switchover === successor) {

@@ -49,7 +49,7 @@ export async function requestTransition(
     throw new Error(state.message.split('\n')[0]);
   };
   await annotate(session, book, request);
-  return waitFor(session, { what: `ob/${name} ${what}`, timeoutSeconds }, progress).catch((error: unknown) => {
+  return waitFor(session, `ob/${name} ${what}`, timeoutSeconds, progress).catch((error: unknown) => {
     if (!(error instanceof PendingError)) throw error;
     const withdraw = `kubectl annotate ob/${name} -n ${namespace} ${bookRequests.keyOf(kind)}-`;
     throw new PendingError(

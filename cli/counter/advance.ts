@@ -96,7 +96,7 @@ export async function advance(
       metadata: { resourceVersion, annotations },
     });
   });
-  await waitFor(session, { what: `seqc/${metadata.name} to resume`, timeoutSeconds: timeout }, async () => {
+  await waitFor(session, `seqc/${metadata.name} to resume`, timeout, async () => {
     const counter = await getNamed(session, SequenceCounter, reference);
     const regressed = currentCondition(counter, 'LedgerRegressed');
     if (regressed?.status === 'False') return readiness(counter);

@@ -62,9 +62,9 @@ export async function move(
 ): Promise<void> {
   const counter = await getNamed(session, SequenceCounter, reference);
   await session.client.mergePatch(SequenceCounter, keyOf(counter), { spec: { store: planMove(counter, flags) } });
-  const wait = { what: flags.checkOnly ? 'the rehearsal' : 'the migration', timeoutSeconds: flags.timeout };
+  const what = flags.checkOnly ? 'the rehearsal' : 'the migration';
   let readySinceMs: number | undefined;
-  const result = await waitFor(session, wait, async () => {
+  const result = await waitFor(session, what, flags.timeout, async () => {
     const current = await getNamed(session, SequenceCounter, reference);
     const nowMs = session.clock.monotonic();
     readySinceMs = currentCondition(current, 'Ready')?.status === 'True' ? (readySinceMs ?? nowMs) : undefined;

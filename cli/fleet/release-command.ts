@@ -55,7 +55,7 @@ async function release(session: Session, name: string, timeoutSeconds: number): 
   const held = await getNamed(session, AppDeployment, name);
   if (isWaiting(held))
     print(`${name}: ${await executeCommand(session, keyOf(held), (app) => planAdmit(app, clock.now()))}`);
-  await waitFor<void>(session, { what: `appd/${name}`, timeoutSeconds }, async () => {
+  await waitFor<void>(session, `appd/${name}`, timeoutSeconds, async () => {
     const app = await getNamed(session, AppDeployment, name);
     if (app.status?.version === app.spec.version) return { done: print(`${name}: runs version ${app.spec.version}`) };
     const { kind, line } = rolloutState(app, undefined, clock.now());

@@ -121,7 +121,7 @@ test('a redraw erases wrapped rows, but not a warning', () => {
 
 test('a wait outlasts a server error, repeats its progress and times out with the last state', async () => {
   const session = recording();
-  const outcome = waitFor(session, { what: 'x', timeoutSeconds: 15 }, async () => {
+  const outcome = waitFor(session, 'x', 15, async () => {
     if (session.written.length === 0) throw new KubeApiError(503, 'ServiceUnavailable', 'restarting');
     return { waiting: 'starting' };
   }).catch((error: unknown) => error);

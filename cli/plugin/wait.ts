@@ -9,19 +9,15 @@ const HEARTBEAT_MS = 10_000;
 
 export type Progress<T> = { readonly done: T } | { readonly waiting: string };
 
-export interface Wait {
-  /** Completes "waiting for", such as `ob/spot to hibernate`. */
-  readonly what: string;
-  readonly timeoutSeconds: number;
-}
-
 /**
  * Polls `probe` until it is done, and prints its progress. Rejects with a PendingError after the timeout. An error of
- * `probe` ends the wait, unless it reports that the API server is overloaded or restarting.
+ * `probe` ends the wait, unless it reports that the API server is overloaded or restarting. `what` completes
+ * "waiting for", such as `ob/spot to hibernate`.
  */
 export async function waitFor<T>(
   { clock, progress, signal }: Pick<Session, 'clock' | 'progress' | 'signal'>,
-  { what, timeoutSeconds }: Wait,
+  what: string,
+  timeoutSeconds: number,
   probe: () => Promise<Progress<T>>,
 ): Promise<T> {
   const startMs = clock.monotonic();

@@ -69,7 +69,7 @@ export function withTenants(use: (source: Tenant, target: Tenant) => Promise<voi
 }
 
 export function until<T>(tenant: Tenant, what: string, probe: () => Promise<Progress<T>>): Promise<T> {
-  return waitFor(tenant, { what, timeoutSeconds: tenant.timeout }, probe);
+  return waitFor(tenant, what, tenant.timeout, probe);
 }
 
 export async function listIn<T extends KubeObject>(tenant: Tenant, resource: Resource<T>): Promise<T[]> {
