@@ -1,8 +1,8 @@
 import type { OrderBook } from '@sluice/api';
 import { bookRequests, currentHistory, preRestoreBackupName, type RestoreRequest } from '@sluice/contract';
-import { KubeApiError } from '@sluice/runtime';
 import { checkPhase, showPreflight } from '../book/preflight.ts';
 import { annotate, requestTransition } from '../book/transition.ts';
+import { isForbidden } from '../inventory/optional-reads.ts';
 import { PendingError, UsageError } from '../plugin/errors.ts';
 import { currentCondition } from '../plugin/readiness.ts';
 import type { Session } from '../plugin/session.ts';
@@ -90,7 +90,7 @@ async function tryRestore(
   try {
     await requestTransition(session, book, { request, what: 'to try the restore', timeoutSeconds, isDone });
   } catch (error) {
-    if (error instanceof KubeApiError && error.status === 403)
+    if (isForbidden(error))
       return session.warn('the backups were not tried, because that needs permission to annotate the order book');
     await annotate(session, book, { restore: undefined });
     throw error instanceof PendingError ? new PendingError(error.message.split('\n')[0] ?? '') : error;

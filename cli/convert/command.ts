@@ -78,20 +78,15 @@ async function convert(
   deployment: string | undefined,
   { filename, ...options }: Omit<Flags, 'to'>,
 ): Promise<ConvertResult> {
-  const request = {
-    ...options,
-    ...(deployment !== undefined && { deployment }),
-    ...(flags.namespace !== undefined && { namespace: flags.namespace }),
-  };
+  const request = { ...options, deployment, namespace: flags.namespace };
   if (filename !== undefined) return convertAll(await readInputs(filename, parseManifests), request);
-  return withSession(async ({ client, namespace, warn }) => {
-    return convertAll(await readNamespace(client, namespace, warn), { ...request, namespace });
+  return withSession(async (session) => {
+    return convertAll(await readNamespace(session), { ...request, namespace: session.namespace });
   });
 }
 
 async function convertBack(session: Session, name: string): Promise<ReturnType<typeof convertToDeployment>> {
   const app = await getNamed(session, AppDeployment, name);
-  const { client, namespace, warn } = session;
-  const { autoscalers } = inputsOf(await listIfAllowed(client, namespace, HorizontalPodAutoscaler, warn));
-  return convertToDeployment(app, await listRevisions(client, app), autoscalers);
+  const { autoscalers } = inputsOf(await listIfAllowed(session, HorizontalPodAutoscaler));
+  return convertToDeployment(app, await listRevisions(session.client, app), autoscalers);
 }

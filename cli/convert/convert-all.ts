@@ -7,9 +7,9 @@ import { inputsOf, type Workload } from './inputs.ts';
 
 export interface ConvertRequest extends ConvertOptions {
   /** The name of the Deployment to convert. Default: all of them. */
-  readonly deployment?: string;
+  readonly deployment?: string | undefined;
   /** Skips objects in other namespaces, and is the namespace of objects that have none. */
-  readonly namespace?: string;
+  readonly namespace?: string | undefined;
 }
 
 export interface ConvertResult {

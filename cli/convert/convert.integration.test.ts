@@ -91,7 +91,7 @@ test.concurrent.for(chartNames)(
     onTestFinished(await simulateKubelet(client, namespace));
     const [original] = (await client.list(Deployment, { namespace })).items;
     const services = (await client.list(Service, { namespace })).items;
-    const live = convertAll(await readNamespace(client, namespace, expect.fail), { namespace });
+    const live = convertAll(await readNamespace({ client, namespace, warn: expect.fail }), { namespace });
     const [converted] = parseManifests(Buffer.from(live.yaml ?? ''), chart);
     const [fromFile] = convertAll(chartManifests(chart), { namespace }).conversions;
     expect(converted).toEqual(fromFile?.object);

@@ -1,6 +1,6 @@
 import { type KindName, kindNames } from '@sluice/api';
-import { type Clock, KubeApiError, type KubeClient } from '@sluice/runtime';
-import { isForbidden } from '../inventory/optional-reads.ts';
+import type { Clock, KubeClient } from '@sluice/runtime';
+import { hasStatus, isForbidden } from '../inventory/optional-reads.ts';
 import { listResources, type SluiceResource } from '../inventory/resources.ts';
 import { messageOf } from '../plugin/errors.ts';
 import type { Assessment } from '../status/assess.ts';
@@ -87,11 +87,8 @@ export function shareSnapshots(clock: Clock, read: () => Promise<Snapshot>): () 
       return { snapshot };
     } catch (error) {
       reuseUntilMs = clock.monotonic() + MIN_REUSE_MS;
-      const isUnauthorized = error instanceof KubeApiError && error.status === 401;
-      return {
-        ...previous,
-        failure: isUnauthorized ? 'your credentials were rejected. Log in again' : messageOf(error),
-      };
+      const failure = hasStatus(error, 401) ? 'your credentials were rejected. Log in again' : messageOf(error);
+      return { ...previous, failure };
     }
   };
   return () => {

@@ -15,6 +15,7 @@ import {
   Service,
 } from '@sluice/runtime';
 import { DeployError } from '../errors.ts';
+import { hasStatus, ignoreForbidden } from '../inventory/optional-reads.ts';
 import type { AppManifest } from './app-manifests.ts';
 import type { Destination } from './destination.ts';
 
@@ -22,8 +23,6 @@ const FIELD_MANAGER = 'deploy-apps';
 /** The field manager of the content that "kubectl sluice rollout undo" restores. */
 const UNDO_MANAGER = 'sluice';
 const API_PATH = `/apis/${apiVersionOf(AppDeployment)}`;
-
-const hasStatus = (error: unknown, status: number): boolean => error instanceof KubeApiError && error.status === status;
 
 /** Checks that the cluster is reachable and serves the Sluice API. Discovery needs no cluster-wide permissions. */
 export async function requireOperator({ cluster, context, local }: Destination): Promise<void> {
@@ -102,9 +101,7 @@ async function applyConfigMap(client: KubeClient, object: ConfigMap, note: (line
 
 /** Refuses to start a converted app beside its running Deployment, whose Service it would have to adopt. */
 export async function requireNoDeployment(client: KubeClient, namespace: string, name: string): Promise<void> {
-  const running = await client.get(Deployment, { namespace, name }).catch((error: unknown) => {
-    if (!hasStatus(error, 403)) throw error;
-  });
+  const running = await client.get(Deployment, { namespace, name }).catch(ignoreForbidden);
   if (running === undefined) return;
   throw new DeployError(
     `Deployment ${name} is running in namespace ${namespace}. To migrate it without downtime, run: kubectl sluice convert ${name} -n ${namespace}`,

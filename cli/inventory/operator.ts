@@ -1,5 +1,5 @@
 import { Deployment, type KubeClient, Lease, Pod } from '@sluice/runtime';
-import { isForbidden } from './optional-reads.ts';
+import { ignoreForbidden, isForbidden } from './optional-reads.ts';
 import { NAME_LABEL } from './pods.ts';
 
 /** The argument that selects the operator instead of a resource. */
@@ -44,9 +44,4 @@ async function readInstallation(client: KubeClient, deployment: Deployment): Pro
 
 export function operatorImage({ deployment }: Installation): string {
   return deployment.spec?.template.spec?.containers[0]?.image ?? '';
-}
-
-function ignoreForbidden(error: unknown): undefined {
-  if (!isForbidden(error)) throw error;
-  return undefined;
 }

@@ -1,8 +1,17 @@
 import { KubeApiError } from '@sluice/runtime';
 import { messageOf } from '../plugin/errors.ts';
 
+export function hasStatus(error: unknown, status: number): boolean {
+  return error instanceof KubeApiError && error.status === status;
+}
+
 export function isForbidden(error: unknown): boolean {
-  return error instanceof KubeApiError && error.status === 403;
+  return hasStatus(error, 403);
+}
+
+/** Handles the failure of a read that the user may not be allowed. */
+export function ignoreForbidden(error: unknown): undefined {
+  if (!isForbidden(error)) throw error;
 }
 
 /** Tracks reads that a command can do without, so that it can report what it did not see. */

@@ -1,9 +1,10 @@
 /** Finds the Sluice resources that a command line selects. */
 import { kindNames, namespacedKinds, type ObjectOf } from '@sluice/api';
-import { KubeApiError, type KubeClient, type KubeObject, Pod } from '@sluice/runtime';
+import { type KubeClient, type KubeObject, Pod } from '@sluice/runtime';
 import { UsageError } from '../plugin/errors.ts';
 import { formatReference, getNamed, parseReference, requireKind } from '../plugin/references.ts';
 import type { Session } from '../plugin/session.ts';
+import { hasStatus } from './optional-reads.ts';
 import { ownerOf } from './pods.ts';
 
 type Kinds = typeof namespacedKinds;
@@ -23,7 +24,7 @@ export async function listResources(
     try {
       return (await client.list(requireKind(kind).resource, { namespace })).items as SluiceResource[];
     } catch (error) {
-      if (!(error instanceof KubeApiError && error.status === 404)) throw error;
+      if (!hasStatus(error, 404)) throw error;
       throw new Error(`the ${kind} CRD is not installed in this cluster. Check --context, or install Sluice`);
     }
   });
