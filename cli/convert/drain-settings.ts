@@ -1,15 +1,12 @@
-/** Converts how a Deployment's pods are drained, or would be by `inject`, into the settings of an AppDeployment. */
-import type { AppDeployment } from '@sluice/api';
+import type { AppDeploymentSpec } from '@sluice/api';
 import { analyzeApp, decisionText, drainSettings, inject, type Surroundings, type Template } from '@sluice/drain';
 import { error, type Finding, note, warning } from './findings.ts';
 import type { AppPort } from './ports.ts';
 
-type Spec = AppDeployment['spec'];
-
 export interface DrainConversion {
   /** The ports, with a `drainMode` wherever the operator would decide otherwise without the Services and monitors. */
   readonly ports: AppPort[];
-  readonly drain: Partial<Spec['drain']>;
+  readonly drain: Partial<AppDeploymentSpec['drain']>;
   readonly findings: readonly Finding[];
 }
 
@@ -17,7 +14,7 @@ export interface DrainConversion {
 export function convertDrain(
   source: Template,
   { outage: _, ...surroundings }: Surroundings,
-  converted: Pick<Spec, 'ports' | 'template'>,
+  converted: Pick<AppDeploymentSpec, 'ports' | 'template'>,
 ): DrainConversion {
   const unchanged = { ports: [...converted.ports], drain: {} };
   if (converted.ports.length === 0) return { ...unchanged, findings: [] };
@@ -48,8 +45,8 @@ function explicitSettings(
 ): { drain: DrainConversion['drain']; findings: Finding[] } {
   const changed = ({ key, fallback }: { readonly key: string; readonly fallback: string }): string | undefined =>
     metadata?.annotations?.[key] === fallback ? undefined : metadata?.annotations?.[key];
-  const mode = changed(drainSettings.mode) as Spec['drain']['mode'] | undefined;
-  const preStop = changed(drainSettings.preStop) as Spec['drain']['preStop'];
+  const mode = changed(drainSettings.mode) as AppDeploymentSpec['drain']['mode'] | undefined;
+  const preStop = changed(drainSettings.preStop) as AppDeploymentSpec['drain']['preStop'];
   const deadline = changed(drainSettings.deadline);
   const quiet = changed(drainSettings.quiet);
   const [, hookPort, path = '/'] = /:(\d+)(\/.*)/.exec(changed(drainSettings.hook) ?? '') ?? [];

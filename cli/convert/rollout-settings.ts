@@ -1,14 +1,12 @@
 /** Converts the fields of a Deployment's spec other than its pod template. */
-import { type AppDeployment, appDeploymentKind } from '@sluice/api';
+import { type AppDeploymentSpec, appDeploymentKind } from '@sluice/api';
 import { error, type Finding, note, warning } from './findings.ts';
 import type { Workload } from './inputs.ts';
 
-type Spec = AppDeployment['spec'];
-
 export type RolloutSettings = Partial<
-  Pick<Spec, 'replicas' | 'minReadySeconds' | 'progressDeadlineSeconds' | 'revisionHistoryLimit'>
+  Pick<AppDeploymentSpec, 'replicas' | 'minReadySeconds' | 'progressDeadlineSeconds' | 'revisionHistoryLimit'>
 > & {
-  readonly strategy: Spec['strategy'];
+  readonly strategy: AppDeploymentSpec['strategy'];
 };
 
 const knownFields = [

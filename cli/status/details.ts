@@ -1,4 +1,6 @@
 /** The facts that `status` shows below its findings. */
+
+import type { RevisionStatus } from '@sluice/api';
 import type { Pod } from '@sluice/runtime';
 import { containersOf, isBackupChild, isServing } from '../inventory/pods.ts';
 import type { SluiceResource } from '../inventory/resources.ts';
@@ -46,9 +48,7 @@ export function releaseStateOf(resource: SluiceResource): string | undefined {
 }
 
 /** Revisions that differ only in their template or configuration have the same version, so their hashes are added. */
-function describeTraffic(
-  revisions: readonly { hash: string; version: string; weight: number; serviceWeight?: number }[],
-): string {
+function describeTraffic(revisions: readonly RevisionStatus[]): string {
   const shares = revisions.map(({ hash, version, weight, serviceWeight }) => {
     const isAmbiguous = revisions.some((other) => other.hash !== hash && other.version === version);
     const service = serviceWeight === undefined ? '' : ` (${serviceWeight}% through the Service)`;

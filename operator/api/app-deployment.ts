@@ -786,6 +786,9 @@ const status = object('Most recently observed state of the AppDeployment.', {
 
 export type AppDeploymentSpec = Static<typeof spec>;
 export type AppDeploymentStatus = Static<typeof status>;
+export type Rollout = NonNullable<AppDeploymentStatus['lastRollout']>;
+export type RevisionStatus = NonNullable<AppDeploymentStatus['revisions']>[number];
+export type DrainEntry = NonNullable<RevisionStatus['draining']>[number];
 export type ConnectionOutcomes = Static<typeof outcomes>;
 
 export type AppDeployment = KubeObject & { spec: AppDeploymentSpec; status?: AppDeploymentStatus };

@@ -1,4 +1,4 @@
-import type { AppDeployment } from '@sluice/api';
+import type { AppDeployment, Rollout } from '@sluice/api';
 import { type Exposure, exposureBefore, exposureOf } from '../children/exposure.ts';
 import { isReady } from '../children/pod-ready.ts';
 import type { Rejection } from '../framework/acceptance.ts';
@@ -16,7 +16,7 @@ import { stateOf } from './rollout/next-state.ts';
 import { type RolloutLimits, resolveLimits } from './rollout/replica-counts.ts';
 import { rollbackDespite } from './rollout/rollback.ts';
 import { currentRollout, suspendedRollout } from './rollout/rollout-status.ts';
-import { isHeld, type Rollout, type RolloutState, rollbackTargetOf, type Standing, stepOf } from './rollout/state.ts';
+import { isHeld, type RolloutState, rollbackTargetOf, type Standing, stepOf } from './rollout/state.ts';
 import { rejectionOf } from './rollout/validate-strategy.ts';
 import type { AppPort } from './traffic/service-ports.ts';
 

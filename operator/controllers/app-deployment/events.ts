@@ -1,4 +1,4 @@
-import type { AppDeployment, AppDeploymentStatus } from '@sluice/api';
+import type { AppDeployment, AppDeploymentStatus, Rollout } from '@sluice/api';
 import { ROLLOUT_ACTION_ANNOTATION, rolloutActions } from '@sluice/contract';
 import { outcomesText, severedCount, sigtermIgnoredText } from '@sluice/drain';
 import type { EventInput } from '@sluice/runtime';
@@ -6,7 +6,6 @@ import { withConditionWarnings } from '../framework/condition-warnings.ts';
 import { truncateMessage } from '../sanitize-text.ts';
 import type { Retirement } from './drain/terminating-pods.ts';
 import { actionIn, requestOf } from './rollout/actions.ts';
-import type { Rollout } from './rollout/state.ts';
 
 /** Returns the rollout and condition events for `kubectl describe`. Each is emitted once, when the status changes. */
 export function rolloutEvents(before: AppDeploymentStatus | undefined, after: AppDeploymentStatus): EventInput[] {

@@ -1,4 +1,4 @@
-import type { AppDeployment, AppDeploymentStatus } from '@sluice/api';
+import type { AppDeployment, AppDeploymentStatus, RevisionStatus } from '@sluice/api';
 import { GATE_OF_LABEL } from '@sluice/contract';
 import { addCounts, addOutcomes, analyzeApp, noConnections } from '@sluice/drain';
 import { type ConditionInput, setConditions } from '@sluice/runtime';
@@ -17,8 +17,6 @@ import { requestOf } from './rollout/actions.ts';
 import type { Allocation } from './rollout/allocation.ts';
 import type { Progress } from './rollout/progress.ts';
 import { hasStepsLeft, undoTargetOf } from './rollout/state.ts';
-
-type RevisionStatus = NonNullable<AppDeploymentStatus['revisions']>[number];
 
 export interface StatusInput extends Model, Allocation {
   readonly app: AppDeployment;

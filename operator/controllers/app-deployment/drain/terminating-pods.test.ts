@@ -1,10 +1,11 @@
+import type { DrainEntry } from '@sluice/api';
 import { REVISION_LABEL } from '@sluice/contract';
 import { noConnections } from '@sluice/drain';
 import type { Pod } from '@sluice/runtime';
 import { expect, test } from 'vitest';
 import { ignoredSigtermEvents } from '../events.ts';
 import { APP_CONTAINER, POD_FINALIZER } from '../names.ts';
-import { type DrainEntry, retire } from './terminating-pods.ts';
+import { retire } from './terminating-pods.ts';
 
 const nowMs = Date.parse('2026-01-01T12:00:00Z');
 const gone = { live: new Map(), lostNodes: new Set<string>(), nowMs };

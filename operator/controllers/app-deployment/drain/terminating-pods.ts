@@ -1,4 +1,4 @@
-import type { AppDeploymentStatus, ConnectionOutcomes } from '@sluice/api';
+import type { ConnectionOutcomes, DrainEntry, RevisionStatus } from '@sluice/api';
 import {
   addOutcomes,
   type DrainReport,
@@ -11,9 +11,6 @@ import {
 } from '@sluice/drain';
 import { type PlannedDelete, Pod, rfc3339 } from '@sluice/runtime';
 import { holdsReport, OVERDUE_MS, type PodState, podState, revisionOfPod } from '../pods.ts';
-
-type RevisionStatus = NonNullable<AppDeploymentStatus['revisions']>[number];
-export type DrainEntry = NonNullable<RevisionStatus['draining']>[number];
 
 export interface RetireInput {
   /** Every pod of the app, in any state. */

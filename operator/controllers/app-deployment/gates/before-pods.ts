@@ -1,9 +1,8 @@
-import type { AppDeployment, Gate } from '@sluice/api';
+import type { AppDeployment, Gate, Rollout } from '@sluice/api';
 import { AWAITS_GATES_ANNOTATION, MIGRATED_ANNOTATION } from '../names.ts';
 import type { Observed } from '../observe.ts';
 import { codeHash, recordedCodeHash } from '../revisions/code-hash.ts';
 import type { Revision } from '../revisions/revisions.ts';
-import type { Rollout } from '../rollout/state.ts';
 import { type GateRun, runsOf } from './gate-runs.ts';
 
 const MAX_RECORDS = 64;

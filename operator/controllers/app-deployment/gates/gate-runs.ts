@@ -1,6 +1,6 @@
 /** Determines the state of gates from their Jobs and from what the status has recorded. */
 
-import type { AppDeployment, AppDeploymentStatus, Gate, GateStatus } from '@sluice/api';
+import type { AppDeployment, Gate, GateStatus, Rollout } from '@sluice/api';
 import type { Job, Pod } from '@sluice/runtime';
 import { truncateMessage } from '../../sanitize-text.ts';
 import { codeHash } from '../revisions/code-hash.ts';
@@ -27,7 +27,6 @@ interface PendingRun extends Pick<GateStatus, 'name' | 'job' | 'message'> {
 export type GateRun = GateStatus | PendingRun;
 
 type Jobs = ObservedGates & { readonly app: AppDeployment; readonly pods: readonly Pod[] };
-type Rollout = NonNullable<AppDeploymentStatus['lastRollout']>;
 
 const LOG_LINES = 20;
 const MAX_LOG_LENGTH = 2048;

@@ -1,13 +1,13 @@
 /** The part of the plan that concerns gates. */
 
-import type { AppDeploymentStatus, GateStatus } from '@sluice/api';
+import type { AppDeploymentStatus, GateStatus, Rollout } from '@sluice/api';
 import { REVISION_LABEL } from '@sluice/contract';
 import { type EventInput, Job, type PlannedApply, type PlannedDelete } from '@sluice/runtime';
 import type { Model } from '../assess.ts';
 import type { Observed } from '../observe.ts';
 import { deletion } from '../resources/obsolete.ts';
 import type { Revision } from '../revisions/revisions.ts';
-import { isHeld, type Rollout } from '../rollout/state.ts';
+import { isHeld } from '../rollout/state.ts';
 import { awaitsGates } from './before-pods.ts';
 import { gateJob } from './gate-job.ts';
 import { blockingRun, hasBegun, isMigrationJob, phaseOf, refreshed, runsOf, wasDisrupted } from './gate-runs.ts';

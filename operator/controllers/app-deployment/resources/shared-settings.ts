@@ -1,14 +1,12 @@
-import type { AppDeployment } from '@sluice/api';
+import type { AppDeploymentSpec } from '@sluice/api';
 import { parseJson } from '@sluice/contract';
 import { canonicalJson, isRecord, type ReplicaSet } from '@sluice/runtime';
 import type { AppPort } from '../traffic/service-ports.ts';
 
-type Spec = AppDeployment['spec'];
-
 /**
  * The spec fields for the objects that all revisions share: the Service, the PodDisruptionBudget and the autoscaler.
  */
-export type Shared = Pick<Spec, 'ports' | 'disruption' | 'autoscaling' | 'service'>;
+export type Shared = Pick<AppDeploymentSpec, 'ports' | 'disruption' | 'autoscaling' | 'service'>;
 
 /**
  * ReplicaSet annotation that holds the `Shared` fields of the revision's spec. It is stored in the same write that
@@ -17,7 +15,7 @@ export type Shared = Pick<Spec, 'ports' | 'disruption' | 'autoscaling' | 'servic
  */
 export const SHARED_ANNOTATION = 'sluice.dev/shared';
 
-export function sharedText({ ports, disruption, autoscaling, service }: Spec): string {
+export function sharedText({ ports, disruption, autoscaling, service }: AppDeploymentSpec): string {
   return canonicalJson({ ports, disruption, ...(autoscaling && { autoscaling }), ...(service && { service }) });
 }
 
@@ -54,6 +52,6 @@ function isScale({ minReplicas, maxReplicas, targetCPUUtilizationPercentage }: R
   return [minReplicas, maxReplicas, targetCPUUtilizationPercentage].every(Number.isInteger);
 }
 
-export function appPorts(ports: Spec['ports']): AppPort[] {
+export function appPorts(ports: AppDeploymentSpec['ports']): AppPort[] {
   return ports.map(({ servicePort, ...port }) => ({ ...port, servicePort: servicePort ?? port.containerPort }));
 }

@@ -1,13 +1,7 @@
-/**
- * Identifies the code of a revision, which is everything except its configuration. Aborts and passed migrations belong to
- * the code, so that a configuration change neither releases an aborted version nor repeats a migration.
- */
-import type { AppDeployment } from '@sluice/api';
+import type { AppDeploymentSpec } from '@sluice/api';
 import { RESTARTED_ANNOTATION, REVISION_SPEC_ANNOTATION, referencedNames, renameReferences } from '@sluice/contract';
 import type { ReplicaSet } from '@sluice/runtime';
 import { revisionOf } from './revision-hash.ts';
-
-type Spec = AppDeployment['spec'];
 
 /** The suffix that kustomize derives from the content of a generated ConfigMap or Secret. */
 const CONTENT_SUFFIX = /-[24-9bcdfghkmt]{10}$/;
@@ -15,7 +9,7 @@ const CONTENT_SUFFIX = /-[24-9bcdfghkmt]{10}$/;
 const CHECKSUM_ANNOTATION = /checksum|(config|secret)s?-?hash/i;
 
 /** Hashes the spec as the user wrote it, which names ConfigMaps instead of their snapshots. */
-export function codeHash(spec: Spec): string {
+export function codeHash(spec: AppDeploymentSpec): string {
   const { metadata, spec: given = {} } = spec.template ?? {};
   const annotations = Object.entries(metadata?.annotations ?? {}).filter(
     ([key]) => key !== RESTARTED_ANNOTATION && !CHECKSUM_ANNOTATION.test(key),

@@ -1,17 +1,15 @@
 import { createHash } from 'node:crypto';
-import type { AppDeployment } from '@sluice/api';
+import type { AppDeploymentSpec } from '@sluice/api';
 import { REVISION_LABEL } from '@sluice/contract';
 import { canonicalJson, type ReplicaSet } from '@sluice/runtime';
 import { DIGESTS_ANNOTATION } from '../names.ts';
 import { normalizeSpec } from './normalize-template.ts';
 
-type Spec = AppDeployment['spec'];
-
 /**
  * Returns the revision hash: eight hex digits over the normalized version, image, container ports and template. Rollout
  * and drain settings are excluded, so changing them never restarts a pod.
  */
-export function revisionOf(spec: Spec): string {
+export function revisionOf(spec: AppDeploymentSpec): string {
   return digest(normalizeSpec(spec));
 }
 
@@ -27,7 +25,7 @@ export interface SpecDigests {
  * Computes the normalized digest and the text digest of a spec. Call it once per reconcile, because a template may be
  * large.
  */
-export function digestsOf(spec: Spec): SpecDigests {
+export function digestsOf(spec: AppDeploymentSpec): SpecDigests {
   return { normalized: revisionOf(spec), text: textDigest(spec) };
 }
 
@@ -56,7 +54,7 @@ export function revisionOfSet({ metadata: { labels, name } }: ReplicaSet): strin
   return labels?.[REVISION_LABEL] ?? name;
 }
 
-function textDigest({ version, image, ports, template }: Spec): string {
+function textDigest({ version, image, ports, template }: AppDeploymentSpec): string {
   const content = {
     version,
     image,

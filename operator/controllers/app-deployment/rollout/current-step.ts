@@ -1,4 +1,6 @@
 /** Moves a rollout through its steps. */
+
+import type { Rollout } from '@sluice/api';
 import { rolloutActions } from '@sluice/contract';
 import { rfc3339 } from '@sluice/runtime';
 import { blockingRun, type GateRun, runsOf } from '../gates/gate-runs.ts';
@@ -11,7 +13,7 @@ import { isRouted } from '../traffic/observed-route.ts';
 import { pendingAction } from './actions.ts';
 import { type Analysis, type AnalysisResult, evaluateAnalysis, MEASURE_MS } from './analysis.ts';
 import type { RolloutLimits } from './replica-counts.ts';
-import type { Rollout, Standing, StepWait } from './state.ts';
+import type { Standing, StepWait } from './state.ts';
 import type { StepPosition } from './step-position.ts';
 import { bearableWeight, type Step, smokeTestSteps, stepsOf } from './steps.ts';
 

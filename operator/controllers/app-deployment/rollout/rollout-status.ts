@@ -1,10 +1,10 @@
-import type { AppDeployment } from '@sluice/api';
+import type { AppDeployment, Rollout } from '@sluice/api';
 import { addOutcomes, noConnections } from '@sluice/drain';
 import { rfc3339 } from '@sluice/runtime';
 import type { Retirement } from '../drain/terminating-pods.ts';
 import { type Revision, servedVersion } from '../revisions/revisions.ts';
 import { staysAborted } from './rollback.ts';
-import type { Position, Rollout } from './state.ts';
+import type { Position } from './state.ts';
 
 /**
  * Returns the latest rollout, or a new one if the spec describes another revision, an aborted rollout is retried, or a

@@ -1,4 +1,4 @@
-import type { AppDeploymentStatus } from '@sluice/api';
+import type { Rollout } from '@sluice/api';
 import type { GateRun } from '../gates/gate-runs.ts';
 import type { Revision } from '../revisions/revisions.ts';
 import type { Step } from './steps.ts';
@@ -30,7 +30,6 @@ export type StepWait =
   | { readonly for: 'pause'; readonly untilMs: number }
   | { readonly for: 'analysis'; readonly why: string };
 
-export type Rollout = NonNullable<AppDeploymentStatus['lastRollout']>;
 export type Abort = NonNullable<Rollout['aborted']>;
 export type Failure = Omit<Abort, 'time'>;
 

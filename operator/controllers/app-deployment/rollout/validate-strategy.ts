@@ -1,12 +1,10 @@
-import type { AppDeployment } from '@sluice/api';
+import type { AppDeployment, AppDeploymentSpec } from '@sluice/api';
 import type { Rejection } from '../../framework/acceptance.ts';
 import { configRejection } from '../config/pin-config.ts';
 import type { Observed } from '../observe.ts';
 import { templateRejection } from '../template/pod-template.ts';
 import type { RolloutLimits } from './replica-counts.ts';
 import { isSplit } from './steps.ts';
-
-type Spec = AppDeployment['spec'];
 
 // The operator checks the rollout strategy here instead of in CRD validation rules, because the CRD must keep accepting
 // the resources that are already stored.
@@ -36,7 +34,7 @@ export function rejectionOf(observed: Observed, hash: string, size: RolloutLimit
 }
 
 /** Returns why the operator cannot honor the analysis settings, or undefined if it can. */
-function analysisRejection({ strategy, analysis = [] }: Spec): string | undefined {
+function analysisRejection({ strategy, analysis = [] }: AppDeploymentSpec): string | undefined {
   if (strategy.type === 'Rolling' && analysis.length > 0) {
     return 'spec.analysis cannot be evaluated with the Rolling strategy. Use Canary or BlueGreen, or remove spec.analysis.';
   }
@@ -51,7 +49,7 @@ function analysisRejection({ strategy, analysis = [] }: Spec): string | undefine
 }
 
 /** Returns why a canary step would send all traffic to the new revision despite a lower weight, if one would. */
-function weightRejection(spec: Spec, { desired, maxSurge }: RolloutLimits): string | undefined {
+function weightRejection(spec: AppDeploymentSpec, { desired, maxSurge }: RolloutLimits): string | undefined {
   const step = spec.strategy.canary?.steps.find(({ weight }) => weight < 100);
   if (step === undefined || isSplit(spec) || desired !== 1 || maxSurge > 0) return undefined;
   return `A canary step with weight ${step.weight} needs two pods, but one replica with maxSurge 0 allows only one. Increase spec.replicas or spec.strategy.rolling.maxSurge.`;
@@ -64,7 +62,7 @@ function previewRejection({ metadata: { name }, spec }: AppDeployment): string |
 }
 
 /** Returns why a gate would never run or could not keep traffic from the new pods, or undefined if all gates can run. */
-function gateRejection({ gates = [], strategy, ports, template }: Spec): string | undefined {
+function gateRejection({ gates = [], strategy, ports, template }: AppDeploymentSpec): string | undefined {
   for (const { name, omit } of gates) {
     const missing = omit?.initContainers?.find(
       (one) => !template?.spec?.initContainers?.some((init) => init.name === one),
