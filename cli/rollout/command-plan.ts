@@ -1,4 +1,4 @@
-import { type AppDeployment, isWaiting } from '@sluice/api';
+import { type AppDeployment, isWaiting, type Rollout } from '@sluice/api';
 import {
   RESTART_AT_ANNOTATION,
   RESTARTED_ANNOTATION,
@@ -34,13 +34,8 @@ export function planAction(app: AppDeployment, action: Action, nowMs: number): C
   if (action === rolloutActions.retry) {
     if (app.status?.admission?.undone === true && isWaiting(app)) return planAdmit(app, nowMs);
     if (lastRollout?.aborted === undefined) throw new DeployError(`${name} has no aborted rollout to retry`);
-    return annotate(
-      requestText(action, nowMs, target),
-      `retrying the rollout of version ${lastRollout.to}`,
-      (after) => {
-        return after?.aborted === undefined;
-      },
-    );
+    const message = `retrying the rollout of version ${lastRollout.to}`;
+    return annotate(requestText(action, nowMs, target), message, (after) => after?.aborted === undefined);
   }
   const { to, startTime, steps = 0, stepsDone = 0 } = rolloutInProgress(app);
   if (stepsDone >= steps) throw new DeployError(`the rollout of ${name} has no step left to promote`);
@@ -73,13 +68,8 @@ function planAbort(app: AppDeployment, nowMs: number): CommandPlan {
 }
 
 export function planPause(app: AppDeployment, paused: boolean): CommandPlan {
-  const isUnchanged = app.spec.paused === paused;
-  return {
-    write: { patch: { spec: { paused } } },
-    message: `${isUnchanged ? 'already ' : ''}${paused ? 'paused' : 'resumed'}`,
-    warnings: [],
-    failureIn: paused ? () => undefined : rejectionMessage,
-  };
+  const message = `${app.spec.paused === paused ? 'already ' : ''}${paused ? 'paused' : 'resumed'}`;
+  return patching({ spec: { paused } }, message, paused ? () => undefined : rejectionMessage);
 }
 
 /**
@@ -91,21 +81,13 @@ export function planRestart(app: AppDeployment, nowMs: number): CommandPlan {
   const { resourceVersion } = app.metadata;
   const { aborted, steps = 0, stepsDone = 0 } = app.status?.lastRollout ?? {};
   const isGated = app.status?.conditions?.some(({ reason }) => reason === 'GateRunning') === true;
+  const time = new Date(nowMs).toISOString();
   if (aborted !== undefined || stepsDone < steps || isGated || isWaiting(app)) {
-    return {
-      write: { patch: { metadata: { annotations: { [RESTART_AT_ANNOTATION]: new Date(nowMs).toISOString() } } } },
-      message: 'restarting the pods of every running version, one at a time. The rollout keeps its state',
-      warnings: [],
-      failureIn: rejectionMessage,
-    };
+    const message = 'restarting the pods of every running version, one at a time. The rollout keeps its state';
+    return patching({ metadata: { annotations: { [RESTART_AT_ANNOTATION]: time } } }, message);
   }
-  const annotations = { [RESTARTED_ANNOTATION]: new Date(nowMs).toISOString() };
-  return {
-    write: { patch: { metadata: { resourceVersion }, spec: { template: { metadata: { annotations } } } } },
-    message: 'restarting pods',
-    warnings: [],
-    failureIn: rejectionMessage,
-  };
+  const template = { metadata: { annotations: { [RESTARTED_ANNOTATION]: time } } };
+  return patching({ metadata: { resourceVersion }, spec: { template } }, 'restarting pods');
 }
 
 /** Returns a value for the rollout annotation. The time distinguishes it from the previous request. */
@@ -113,20 +95,18 @@ export function requestText(action: Action, nowMs: number, restrictions = ''): s
   return `${action} ${new Date(nowMs).toISOString()} ${restrictions}`.trimEnd();
 }
 
-type Rollout = NonNullable<NonNullable<AppDeployment['status']>['lastRollout']>;
+function patching(patch: object, message: string, failureIn = rejectionMessage): CommandPlan {
+  return { write: { patch }, message, warnings: [], failureIn };
+}
 
 function annotate(request: string, message: string, hadEffect: (after: Rollout | undefined) => boolean): CommandPlan {
-  return {
-    write: { patch: { metadata: { annotations: { [ROLLOUT_ACTION_ANNOTATION]: request } } } },
-    request,
-    message,
-    warnings: [],
-    failureIn: ({ status }) => {
-      if (hadEffect(status?.lastRollout)) return undefined;
-      const progressing = status?.conditions?.find(({ type }) => type === 'Progressing');
-      return `the command had no effect on the rollout. Its current state: ${progressing?.message}`;
-    },
+  const failureIn = ({ status }: AppDeployment): string | undefined => {
+    if (hadEffect(status?.lastRollout)) return undefined;
+    const progressing = status?.conditions?.find(({ type }) => type === 'Progressing');
+    return `the command had no effect on the rollout. Its current state: ${progressing?.message}`;
   };
+  const patch = { metadata: { annotations: { [ROLLOUT_ACTION_ANNOTATION]: request } } };
+  return { ...patching(patch, message, failureIn), request };
 }
 
 function rolloutInProgress({ metadata: { name }, status }: AppDeployment): Rollout {
@@ -149,13 +129,9 @@ export function rejectionMessage(app: AppDeployment): string | undefined {
   return rejection && `the spec of ${app.metadata.name} is not accepted: ${rejection.message}`;
 }
 
-function requireAccepted(app: AppDeployment): void {
-  const message = rejectionMessage(app);
-  if (message !== undefined) throw new DeployError(message);
-}
-
 function requireActive(app: AppDeployment): void {
   const { name } = app.metadata;
   if (app.spec.paused) throw new DeployError(`${name} is paused. Run "kubectl sluice rollout resume ${name}" first`);
-  requireAccepted(app);
+  const rejection = rejectionMessage(app);
+  if (rejection !== undefined) throw new DeployError(rejection);
 }

@@ -86,14 +86,8 @@ async function restoreConfigMaps(
       );
       if (from === undefined) throw new Error(`its snapshot ${snapshot} was deleted`);
       const { data = {}, binaryData = {} } = from;
-      if (to === undefined)
-        await client.create(ConfigMap, {
-          apiVersion: 'v1',
-          kind: 'ConfigMap',
-          metadata: { namespace, name },
-          data,
-          binaryData,
-        });
+      const empty = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { namespace, name } };
+      if (to === undefined) await client.create(ConfigMap, { ...empty, data, binaryData });
       else await client.replace(ConfigMap, { ...to, data, binaryData });
     }).catch((error: unknown) => {
       const next = `Restore it from ConfigMap ${snapshot}, and run "kubectl sluice rollout resume ${key.name}"`;

@@ -1,20 +1,18 @@
-import { type AppDeployment, isWaiting, selectedVersionOf } from '@sluice/api';
+import { type AppDeployment, isWaiting, type Rollout, selectedVersionOf } from '@sluice/api';
 import { notDrainedText, severedCount, severedText } from '@sluice/drain';
 import { splitAtHeldDrain } from '../inventory/drain-clients.ts';
 
 /** The state of a rollout according to the AppDeployment's status. */
-export type RolloutState =
-  | { readonly kind: 'running'; readonly line: string }
-  | { readonly kind: 'succeeded'; readonly line: string }
-  | { readonly kind: 'failed'; readonly line: string };
-
-type Rollout = NonNullable<AppDeployment['status']>['lastRollout'];
+export interface RolloutState {
+  readonly kind: 'running' | 'succeeded' | 'failed';
+  readonly line: string;
+}
 
 /**
  * Returns the state of the rollout of `app`'s current spec. `before` is the `lastRollout` from before the spec was
  * applied. If it was complete then and is still the last one, the spec did not require a rollout.
  */
-export function rolloutState(app: AppDeployment, before: Rollout, nowMs: number): RolloutState {
+export function rolloutState(app: AppDeployment, before: Rollout | undefined, nowMs: number): RolloutState {
   const { status, metadata } = app;
   if (status === undefined || (status.observedGeneration ?? 0) < (metadata.generation ?? 0)) {
     return { kind: 'running', line: 'waiting for the operator' };
@@ -47,7 +45,7 @@ export function podProblem({ metadata, status }: AppDeployment): string | undefi
 const DEADLINE_ADVICE =
   '. Raise spec.drain.deadlineSeconds, or close long-lived connections in the application with drain mode Request or Hook';
 
-function completedState({ spec, status }: AppDeployment, before: Rollout): RolloutState {
+function completedState({ spec, status }: AppDeployment, before: Rollout | undefined): RolloutState {
   const rollout = status?.lastRollout;
   const pods = `${status?.readyReplicas ?? 0} of ${spec.replicas} pods at ${selectedVersionOf({ spec, status })}`;
   if (isWaiting({ spec, status })) {

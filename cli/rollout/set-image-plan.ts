@@ -8,11 +8,6 @@ import { APP_CONTAINER, changedFields, conflictWarnings } from './revisions.ts';
 /** Images by container name. */
 export type Images = ReadonlyMap<string, string>;
 
-interface Container {
-  readonly name: string;
-  image?: string;
-}
-
 /** Parses arguments of the form `IMAGE` or `CONTAINER=IMAGE`. */
 export function parseImages(args: readonly string[]): Images {
   const images = new Map<string, string>();
@@ -59,10 +54,7 @@ function versionIn(image: string): string | undefined {
 
 function withSidecarImages(original: AppDeploymentSpec, images: Images): AppDeploymentSpec {
   const spec = structuredClone(original);
-  const { containers = [], initContainers = [] } = (spec.template?.spec ?? {}) as Record<
-    string,
-    Container[] | undefined
-  >;
+  const { containers = [], initContainers = [] } = spec.template?.spec ?? {};
   const sidecars = [...containers, ...initContainers].filter(({ name }) => name !== APP_CONTAINER);
   for (const [name, image] of images) {
     if (name === APP_CONTAINER) continue;
