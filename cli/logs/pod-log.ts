@@ -62,16 +62,6 @@ export async function* readLog(
   if (partial !== '') yield parseLine(source, partial);
 }
 
-export async function readLogLines(
-  cluster: Pick<Cluster, 'transport'>,
-  source: LogSource,
-  request: LogRequest,
-): Promise<LogLine[]> {
-  const lines: LogLine[] = [];
-  for await (const line of readLog(cluster, source, request)) lines.push(line);
-  return lines;
-}
-
 /** The kubelet writes timestamps in the time zone of its node. */
 function parseLine(source: LogSource, line: string): LogLine {
   const [stamp = '', seconds, fraction = '', zone] =

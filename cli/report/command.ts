@@ -1,11 +1,11 @@
 /** The `kubectl sluice report` command. */
 import { namespacedKinds } from '@sluice/api';
 import { build } from '@sluice/contract';
-import { type KubeObject, type Pod, rfc3339 } from '@sluice/runtime';
+import { type KubeObject, rfc3339 } from '@sluice/runtime';
 import { OPERATOR_ARGUMENT } from '../inventory/operator.ts';
 import { OptionalReads } from '../inventory/optional-reads.ts';
 import { findResource, listResources, type SluiceResource } from '../inventory/resources.ts';
-import { forEachSource, logSources, readLogLines } from '../logs/pod-log.ts';
+import { forEachSource, logSources, readLog } from '../logs/pod-log.ts';
 import { UsageError } from '../plugin/errors.ts';
 import { allNamespacesOption } from '../plugin/flags.ts';
 import { formatData } from '../plugin/output.ts';
@@ -59,13 +59,7 @@ async function writeReport(session: Session, argument: string | undefined, flags
       add(name, group.map((object) => formatData(redactor.object(object), 'yaml')).join('\n---\n'));
     }
     addText('status.txt', renderAssessments(await readAssessments(session, { namespace }, resources), clock.now()));
-    if (flags.logs)
-      await addLogs(
-        session,
-        reads,
-        objects.filter(({ kind }) => kind === 'Pod'),
-        addText,
-      );
+    if (flags.logs) await addLogs(session, reads, objects, addText);
     const { kubernetes, operators } = await readClusterVersions(session);
     const notCollected = reads.failures.map((failure) => redactor.text(failure));
     add('report.yaml', formatData({ time, plugin: build.release, kubernetes, operators, notCollected }, 'yaml'));
@@ -90,16 +84,17 @@ function fileOf({ kind, metadata }: KubeObject): string {
 async function addLogs(
   { cluster, progress }: Session,
   reads: OptionalReads,
-  pods: readonly Pod[],
+  objects: readonly KubeObject[],
   add: AddFile,
 ): Promise<void> {
+  const pods = objects.filter(({ kind }) => kind === 'Pod');
   const sources = pods.flatMap((pod) => [...logSources(pod, false), ...logSources(pod, true)]);
   let started = 0;
   await forEachSource(sources, async (source) => {
     const { namespace, pod, container, previous } = source;
     const name = `${namespace}/logs/${pod}/${container}${previous ? '.previous' : ''}.log`;
     progress(`Collecting ${name} (${++started} of ${sources.length})`);
-    const lines = await reads.attempt(name, readLogLines(cluster, source, logLimits));
+    const lines = await reads.attempt(name, Array.fromAsync(readLog(cluster, source, logLimits)));
     if (lines !== undefined) add(name, lines.map(({ time, text }) => `${time} ${text}`).join('\n'));
   });
 }

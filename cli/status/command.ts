@@ -2,7 +2,7 @@
 import { allKinds } from '@sluice/api';
 import { OPERATOR_ARGUMENT } from '../inventory/operator.ts';
 import { findResource, listResources } from '../inventory/resources.ts';
-import { readLogLines } from '../logs/pod-log.ts';
+import { readLog } from '../logs/pod-log.ts';
 import { EXIT_FAILURE, UsageError } from '../plugin/errors.ts';
 import { allNamespacesOption, outputOption, type ViewFlags, watchOption } from '../plugin/flags.ts';
 import { clusterArguments } from '../plugin/kubectl.ts';
@@ -103,6 +103,6 @@ async function complete(session: Session, assessment: Assessment, showsLogs: boo
 async function withExcerpt({ cluster }: Session, finding: Finding): Promise<Finding> {
   if (finding.log === undefined || !isProblem(finding)) return finding;
   // If the log cannot be read, the suggested command reports why.
-  const lines = await readLogLines(cluster, finding.log, excerpt).catch(() => []);
+  const lines = await Array.fromAsync(readLog(cluster, finding.log, excerpt)).catch(() => []);
   return { ...finding, log: { ...finding.log, lines: lines.map(({ text }) => text) } };
 }
