@@ -1,6 +1,6 @@
 /** Finds the Sluice resources that a command line selects. */
 import { kindNames, namespacedKinds, type ObjectOf } from '@sluice/api';
-import { type KubeClient, type KubeObject, Pod } from '@sluice/runtime';
+import { ConfigMap, type KubeClient, type KubeObject, Pod, type Resource } from '@sluice/runtime';
 import { UsageError } from '../plugin/errors.ts';
 import { formatReference, getNamed, parseReference, requireKind } from '../plugin/references.ts';
 import type { Session } from '../plugin/session.ts';
@@ -9,6 +9,9 @@ import { ownerOf } from './pods.ts';
 
 type Kinds = typeof namespacedKinds;
 export type SluiceResource = { [K in keyof Kinds]: ObjectOf<Kinds[K]> & { readonly kind: K } }[keyof Kinds];
+
+export type Secret = KubeObject & { readonly type?: string; readonly data?: Readonly<Record<string, string>> };
+export const Secret: Resource<Secret> = { ...ConfigMap, kind: 'Secret', plural: 'secrets' };
 
 export function referenceTo({ kind, metadata }: KubeObject): string {
   return formatReference(kind, metadata.name);

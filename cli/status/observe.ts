@@ -1,18 +1,12 @@
 import { X509Certificate } from 'node:crypto';
-import {
-  type KubeClient,
-  type KubeObject,
-  Node,
-  PersistentVolumeClaim,
-  type Pod,
-  type Resource,
-} from '@sluice/runtime';
+import { type KubeClient, type KubeObject, Node, PersistentVolumeClaim, type Pod } from '@sluice/runtime';
 import { heldDrains, lookUpClients } from '../inventory/drain-clients.ts';
 import { CoreEvent, newestFirst } from '../inventory/events.ts';
 import { findOperators } from '../inventory/operator.ts';
 import type { OptionalReads } from '../inventory/optional-reads.ts';
 import { indexByOwner, isServing, listPods } from '../inventory/pods.ts';
 import type { SluiceResource } from '../inventory/resources.ts';
+import { Secret } from '../inventory/resources.ts';
 import type { Session } from '../plugin/session.ts';
 import type { Certificate, Observed, Surroundings } from './observed.ts';
 
@@ -24,9 +18,6 @@ export interface Scope {
   /** Whether to read the Secret in `spec.tls` to check when its certificate expires. */
   readonly readsCertificates?: boolean;
 }
-
-type Secret = KubeObject & { readonly data?: Readonly<Record<string, string>> };
-const Secret: Resource<Secret> = { group: '', version: 'v1', kind: 'Secret', plural: 'secrets', namespaced: true };
 
 /** Reads what is needed to assess `resources`. A failed read is recorded in `reads`, and does not reject. */
 export async function observe(

@@ -13,6 +13,7 @@ import {
 import { createRestored } from '../backup/restore.ts';
 import { recoveryPoint } from '../backup/restore-plan.ts';
 import { advance } from '../counter/advance.ts';
+import { Secret } from '../inventory/resources.ts';
 import { currentCondition, waitingOn } from '../plugin/readiness.ts';
 import { getNamed } from '../plugin/references.ts';
 import {
@@ -33,14 +34,6 @@ import { copyVolume } from './volumes.ts';
 // installation continues. A temporary order book and a temporary counter create them.
 
 type Purpose = 'clone' | 'move';
-type Secret = KubeObject & { readonly type?: string };
-export const Secret: Resource<Secret> = {
-  group: '',
-  version: 'v1',
-  kind: 'Secret',
-  plural: 'secrets',
-  namespaced: true,
-};
 
 const RELEASE_NAME = 'meta.helm.sh/release-name';
 const RELEASE_NAMESPACE = 'meta.helm.sh/release-namespace';

@@ -19,13 +19,13 @@ import { startController } from '../../operator/controllers/testing/start-contro
 import { startPostgres } from '../../test-harness/servers/postgres.ts';
 import { startRedis } from '../../test-harness/servers/redis.ts';
 import { LONG_TAG } from '../../test-harness/tier.ts';
+import { Secret } from '../inventory/resources.ts';
 import { currentCondition } from '../plugin/readiness.ts';
 import { counterPods } from '../testing/counter-pods.ts';
 import { runPodsLocally } from '../testing/local-pods.ts';
 import { failed, succeeded } from '../testing/results.ts';
 import { runPlugin } from '../testing/run-plugin.ts';
 import { addTenantCommands } from './command.ts';
-import { Secret } from './copy.ts';
 
 const patience = { limitMs: 60_000 };
 
