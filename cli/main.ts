@@ -2,25 +2,17 @@
 import { EXIT_USAGE } from '@sluice/contract';
 import { systemClock } from '@sluice/runtime';
 import { Command, CommanderError, Option } from 'commander';
-import { type AppOutcome, deployApps } from './deploy/deploy-apps.ts';
+import { type AppOutcome, type DeployOptions, deployApps } from './deploy/deploy-apps.ts';
 import { DEFAULT_NAMESPACE } from './deploy/destination.ts';
-import { type StrategyName, strategies } from './deploy/release.ts';
+import { strategies } from './deploy/release.ts';
 import { formatManifest } from './manifests/manifest-files.ts';
 import { createScreen, type Step } from './screen/screen.ts';
 
 /** The shell's conventional exit code for a process terminated by SIGINT. */
 const EXIT_INTERRUPTED = 130;
 
-interface Flags {
-  readonly version?: string;
-  readonly replicas?: number;
-  readonly downgrade?: boolean;
+interface Flags extends Omit<DeployOptions, 'apps' | 'dryRun'> {
   readonly namespace: string;
-  readonly context?: string;
-  readonly registry?: string;
-  readonly platform?: string;
-  readonly wait: boolean;
-  readonly strategy?: StrategyName;
   readonly dryRun?: true;
   readonly timeout?: number;
 }
@@ -122,10 +114,7 @@ async function main(): Promise<number> {
   };
   if (flags.timeout !== undefined) setTimeout(expire, flags.timeout * 1_000).unref();
   const report = (_line: string, byApp: ReadonlyMap<string, string>): void => {
-    for (const [app, line] of byApp) {
-      if (!steps.has(app)) steps.set(app, screen.step(app));
-      steps.get(app)?.update(line);
-    }
+    for (const [app, line] of byApp) steps.getOrInsertComputed(app, screen.step).update(line);
   };
   let outcomes: AppOutcome[];
   try {

@@ -28,7 +28,7 @@ export function planRestoreInPlace(book: OrderBook, target: RecoveryTarget): Res
   };
 }
 
-interface InPlaceFlags {
+export interface InPlaceFlags {
   readonly dryRun?: boolean;
   readonly force?: boolean;
   readonly timeout: number;

@@ -7,17 +7,14 @@ import { currentCondition, readiness } from '../plugin/readiness.ts';
 import { getNamed, nameOf } from '../plugin/references.ts';
 import type { Session } from '../plugin/session.ts';
 import { type Progress, waitFor } from '../plugin/wait.ts';
-import { restoreInPlace } from './restore-in-place.ts';
+import { type InPlaceFlags, restoreInPlace } from './restore-in-place.ts';
 import { planRestore } from './restore-plan.ts';
 
-export interface RestoreFlags {
+export interface RestoreFlags extends InPlaceFlags {
   readonly toTime?: string;
   readonly toSequence?: string;
   readonly fromBackup?: string;
   readonly inPlace?: boolean;
-  readonly dryRun?: boolean;
-  readonly force?: boolean;
-  readonly timeout: number;
 }
 
 function restoreProgress(book: OrderBook): Progress<OrderBook> {

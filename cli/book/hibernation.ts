@@ -1,11 +1,10 @@
 import { OrderBook } from '@sluice/api';
-import { bookRequests } from '@sluice/contract';
-import { keyOf } from '@sluice/runtime';
 import { currentCondition, readiness, rejectStalled, waitingOn } from '../plugin/readiness.ts';
 import { getNamed } from '../plugin/references.ts';
 import type { Session } from '../plugin/session.ts';
 import { type Progress, waitFor } from '../plugin/wait.ts';
 import { type LiveBook, readLiveBook } from './live-book.ts';
+import { annotate } from './transition.ts';
 
 interface Flags {
   readonly timeout: number;
@@ -37,8 +36,7 @@ export async function hibernate(session: Session, reference: string, { timeout }
   const live = await readLiveBook(session, reference);
   const { name } = live.book.metadata;
   checkHibernation(live);
-  const annotations = bookRequests.patch({ hibernate: true });
-  await session.client.mergePatch(OrderBook, keyOf(live.book), { metadata: { annotations } });
+  await annotate(session, live.book, { hibernate: true });
   const book = await waitFor(session, `ob/${name} to hibernate`, timeout, async () =>
     hibernationProgress(await readLiveBook(session, name)),
   );
@@ -53,15 +51,14 @@ const neverReady: readonly string[] = ['Standby', 'Demoted'];
 
 export async function wake(session: Session, reference: string, { timeout }: Flags): Promise<void> {
   const sleeping = await getNamed(session, OrderBook, reference);
-  const key = keyOf(sleeping);
-  if (sleeping.spec.suspend === true) throw new Error(`OrderBook ${key.name} is suspended. Remove spec.suspend`);
-  const annotations = bookRequests.patch({ hibernate: undefined, wakeAtMs: session.clock.now() });
-  await session.client.mergePatch(OrderBook, key, { metadata: { annotations } });
-  const { status } = await waitFor<OrderBook>(session, `ob/${key.name} to be ready`, timeout, async () => {
-    const book = await getNamed(session, OrderBook, key.name);
+  const { name } = sleeping.metadata;
+  if (sleeping.spec.suspend === true) throw new Error(`OrderBook ${name} is suspended. Remove spec.suspend`);
+  await annotate(session, sleeping, { hibernate: undefined, wakeAtMs: session.clock.now() });
+  const { status } = await waitFor<OrderBook>(session, `ob/${name} to be ready`, timeout, async () => {
+    const book = await getNamed(session, OrderBook, name);
     if (neverReady.includes(book.status?.phase ?? '')) return { done: book };
     return currentCondition(book, 'Ready')?.reason === 'Hibernated' ? waitingOn(undefined) : readiness(book);
   });
   const phase = status?.phase ?? '';
-  session.print(`OrderBook ${key.name} is ${neverReady.includes(phase) ? `awake, in phase ${phase}` : 'ready'}.`);
+  session.print(`OrderBook ${name} is ${neverReady.includes(phase) ? `awake, in phase ${phase}` : 'ready'}.`);
 }

@@ -50,7 +50,7 @@ export function convertTemplate(
   ports: readonly AppPort[],
 ): { template: Template; findings: Finding[] } {
   const { metadata: source = {}, spec: original } = deployment.spec.template;
-  const pod = withContainerRenamed(withoutDefaults(original), app.name) as PodSpec;
+  const pod = withContainerRenamed(withoutDefaults(original), app.name);
   const containers = pod.containers.map((one) => (one.name === app.name ? asAppContainer(one, ports) : one));
   // The operator sets this label from spec.version, unless the template has it.
   const labels = Object.entries(source.labels ?? {}).filter(([key, value]) => {
@@ -79,13 +79,9 @@ function asAppContainer(
 }
 
 /** Updates the `resourceFieldRef` of environment variables and downward API volumes. */
-function withContainerRenamed(value: unknown, name: string): unknown {
-  if (Array.isArray(value)) return value.map((item) => withContainerRenamed(item, name));
-  if (typeof value !== 'object' || value === null) return value;
-  const entries = Object.entries(value).map(([key, item]) => {
-    return [key, key === 'containerName' && item === name ? APP_CONTAINER : withContainerRenamed(item, name)];
-  });
-  return Object.fromEntries(entries);
+function withContainerRenamed(pod: PodSpec, name: string): PodSpec {
+  const rename = (key: string, value: unknown) => (key === 'containerName' && value === name ? APP_CONTAINER : value);
+  return JSON.parse(JSON.stringify(pod), rename);
 }
 
 function renamedAnnotations(annotations: Labels, name: string): Labels {

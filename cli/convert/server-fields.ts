@@ -2,6 +2,8 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { RESTARTED_ANNOTATION } from '@sluice/contract';
+import { withoutEmpty } from '@sluice/drain';
+import type { ObjectMeta } from '@sluice/runtime';
 import { imageTag } from '../inventory/image-tag.ts';
 import type { Container, Labels, PodSpec } from './inputs.ts';
 
@@ -9,18 +11,13 @@ import type { Container, Labels, PodSpec } from './inputs.ts';
 const bookkeeping =
   /^(deployment\.kubernetes\.io\/|kubectl\.kubernetes\.io\/last-applied-configuration$|kubernetes\.io\/change-cause$|meta\.helm\.sh\/|argocd\.argoproj\.io\/(tracking-id|instance)$|(kustomize|helm)\.toolkit\.fluxcd\.io\/(name|namespace)$)/;
 
+type UserMetadata = Pick<ObjectMeta, 'labels' | 'annotations'>;
+
 /** Returns the labels and annotations that the user set. Empty maps are omitted. */
-export function userMetadata(metadata: { labels?: Labels; annotations?: Labels } = {}): {
-  labels?: Record<string, string>;
-  annotations?: Record<string, string>;
-} {
-  const maps = (['labels', 'annotations'] as const).flatMap((field) => {
-    const entries = Object.entries(metadata[field] ?? {}).filter(([key]) => {
-      return !bookkeeping.test(key) && key !== RESTARTED_ANNOTATION;
-    });
-    return entries.length === 0 ? [] : [[field, Object.fromEntries(entries)]];
-  });
-  return Object.fromEntries(maps);
+export function userMetadata(metadata: UserMetadata = {}): UserMetadata {
+  const own = (map: Labels = {}) =>
+    Object.fromEntries(Object.entries(map).filter(([key]) => !bookkeeping.test(key) && key !== RESTARTED_ANNOTATION));
+  return withoutEmpty({ labels: own(metadata.labels), annotations: own(metadata.annotations) });
 }
 
 const podDefaults = {

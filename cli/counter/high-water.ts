@@ -1,5 +1,5 @@
 import { SequenceCounter, type SequenceCounterEntry } from '@sluice/api';
-import { alignUp, HIGH_PREFIX, REST_PREFIX, REVISION_MARK } from '@sluice/contract';
+import { alignUp, HIGH_PREFIX, larger, REST_PREFIX, REVISION_MARK } from '@sluice/contract';
 import { Lease } from '@sluice/runtime';
 import { getNamed } from '../plugin/references.ts';
 import type { Session } from '../plugin/session.ts';
@@ -31,7 +31,7 @@ export function highWaterOf(
   // A Lease holds the first unreserved number. The status holds the last reserved one, or 0.
   const unreserved = leases
     .map(({ metadata }) => numberIn(metadata.annotations?.[HIGH_PREFIX + entry.name]))
-    .reduce((a, b) => (a > b ? a : b), mirrored === 0n ? 0n : mirrored + 1n);
+    .reduce(larger, mirrored === 0n ? 0n : mirrored + 1n);
   // A Gapless counter first uses up the numbers that a former holder returned, which does not raise the mark.
   const ledger = leases
     .map(({ metadata }) => metadata.annotations ?? {})
@@ -44,7 +44,7 @@ export function highWaterOf(
 /** Returns the highest revision of a Gapless counter that any Lease records, or undefined if there is none. */
 export function revisionOf({ leases }: LiveCounter): bigint | undefined {
   const revisions = leases.map(({ metadata }) => numberIn(metadata.annotations?.[HIGH_PREFIX + REVISION_MARK]));
-  return revisions.reduce((a, b) => (a > b ? a : b), 0n) || undefined;
+  return revisions.reduce(larger, 0n) || undefined;
 }
 
 function numberIn(text = ''): bigint {

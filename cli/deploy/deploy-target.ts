@@ -25,23 +25,22 @@ export interface Target extends Size {
  * scaling change. Throws a DeployError for a lower version unless `downgrade` is set.
  */
 export function deployTarget(name: string, manifest: Size, running: Size | undefined, request: Request): Target {
-  const requested = { version: request.version, replicas: request.replicas };
   if (running === undefined) {
-    const replicas = requested.replicas ?? manifest.replicas;
-    return { version: requested.version ?? manifest.version, replicas, notes: [] };
+    const replicas = request.replicas ?? manifest.replicas;
+    return { version: request.version ?? manifest.version, replicas, notes: [] };
   }
-  const version = requested.version ?? running.version;
-  const replicas = requested.replicas ?? running.replicas;
+  const version = request.version ?? running.version;
+  const replicas = request.replicas ?? running.replicas;
   if (isLower(version, running.version) && request.downgrade !== true) {
     const message = `version ${version} of ${name} is lower than the running version ${running.version}. Pass --downgrade to deploy it`;
     throw new DeployError(message);
   }
   const notes: string[] = [];
-  if (requested.version === undefined) notes.push(`${name} stays at version ${version}. Pass --version to change it`);
+  if (request.version === undefined) notes.push(`${name} stays at version ${version}. Pass --version to change it`);
   if (version !== running.version) notes.push(`${name} will change from version ${running.version} to ${version}`);
   if (replicas !== running.replicas)
     notes.push(`${name} will be scaled from ${running.replicas} to ${replicas} replicas`);
-  else if (requested.replicas === undefined && replicas !== manifest.replicas) {
+  else if (request.replicas === undefined && replicas !== manifest.replicas) {
     notes.push(
       `${name} keeps its ${replicas} replicas, although its app.yaml specifies ${manifest.replicas}. Pass --replicas to scale it`,
     );
@@ -66,16 +65,13 @@ export function requestedVersion(
 function isLower(a: string, b: string): boolean {
   const [left, right] = [parse(a), parse(b)];
   if (left === undefined || right === undefined) return false;
-  for (const [index, number] of left.numbers.entries()) {
-    const other = right.numbers[index] ?? 0;
-    if (number !== other) return number < other;
-  }
+  const order = left.core.localeCompare(right.core, 'en', { numeric: true });
+  if (order !== 0) return order < 0;
   // A pre-release precedes its release (semver.org, item 11). Two pre-releases of the same version are not compared.
   return left.isPreRelease && !right.isPreRelease;
 }
 
-function parse(version: string): { numbers: number[]; isPreRelease: boolean } | undefined {
-  const parts = /^v?(\d+)\.(\d+)\.(\d+)(-[0-9A-Za-z.-]+)?(\+[0-9A-Za-z.-]+)?$/.exec(version);
-  if (parts === null) return undefined;
-  return { numbers: parts.slice(1, 4).map(Number), isPreRelease: parts[4] !== undefined };
+function parse(version: string): { core: string; isPreRelease: boolean } | undefined {
+  const [, core, preRelease] = /^v?(\d+\.\d+\.\d+)(-[0-9A-Za-z.-]+)?(\+[0-9A-Za-z.-]+)?$/.exec(version) ?? [];
+  return core === undefined ? undefined : { core, isPreRelease: preRelease !== undefined };
 }

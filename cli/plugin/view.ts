@@ -3,6 +3,7 @@ import { messageOf } from './errors.ts';
 import type { ViewFlags } from './flags.ts';
 import { formatData } from './output.ts';
 import type { Session } from './session.ts';
+import type { Terminal } from './terminal.ts';
 
 const WATCH_MS = 2_000;
 
@@ -20,13 +21,7 @@ export interface View {
  * it was the first.
  */
 export async function showView(
-  {
-    clock,
-    signal,
-    writeDocument,
-    redraw,
-    warn,
-  }: Pick<Session, 'clock' | 'signal' | 'writeDocument' | 'redraw' | 'warn'>,
+  { clock, signal, writeDocument, redraw, warn }: Terminal & Pick<Session, 'clock' | 'signal'>,
   { output, watch = false }: ViewFlags,
   read: () => Promise<View>,
 ): Promise<number> {

@@ -14,10 +14,7 @@ export interface ClusterVersions {
   readonly notChecked: readonly string[];
 }
 
-export async function readClusterVersions({
-  client,
-  namespace,
-}: Pick<Session, 'client' | 'namespace'>): Promise<ClusterVersions> {
+export async function readClusterVersions({ client, namespace }: Session): Promise<ClusterVersions> {
   const reads = new OptionalReads();
   const { gitVersion } = (await client.raw('GET', '/version')) as { gitVersion: string };
   const installations = (await reads.attempt('operator', findOperators(client, namespace))) ?? [];

@@ -24,6 +24,9 @@ const replaced = advice(
   'Send clients to the promoted order book, and demote this one. It becomes a standby unless it has orders that the other lacks.',
   'kubectl sluice book demote $name',
 );
+const findPromoted = advice(
+  'Find out whether the promoted order book still exists, and continue as the message describes.',
+);
 const wake = advice('Wake the order book when you need it.', 'kubectl sluice book wake $book');
 const follow = advice('Wait for the rollout.', 'kubectl sluice rollout status $name');
 
@@ -75,12 +78,8 @@ export const adviceByReason: ReadonlyMap<string, Advice> = new Map(
       'Promote the standby in its cluster, unless you have done so. This order book then becomes its standby.',
     ),
     PromotedEarly: advice('Save the orders that only this order book has before you delete its volumes.'),
-    AlreadyPromoted: advice(
-      'Find out whether the promoted order book still exists, and continue as the message describes.',
-    ),
-    FenceMissing: advice(
-      'Find out whether the promoted order book still exists, and continue as the message describes.',
-    ),
+    AlreadyPromoted: findPromoted,
+    FenceMissing: findPromoted,
     PromotionRefused: advice('Withdraw the promotion, and demote the primary if you want to switch over.'),
     StandbyUnconfirmed: advice(
       'Check that the primary runs, and that both sites use the same bucket and not a replica.',
