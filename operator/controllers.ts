@@ -1,29 +1,21 @@
-import type { ImageCatalog, ScraperPeers } from '@sluice/api';
+import type { ImageCatalog } from '@sluice/api';
 import type { Controller } from '@sluice/runtime';
 import { appDeploymentController } from './controllers/app-deployment/controller.ts';
 import type { Measure } from './controllers/app-deployment/rollout/prometheus.ts';
 import { backupController } from './controllers/backup/controller.ts';
-import type { PodSecurityIds } from './controllers/children/pod-security.ts';
+import type { WorkloadOptions } from './controllers/children/platform.ts';
 import { fleetUpgradeController } from './controllers/fleet-upgrade/controller.ts';
 import { injectedDrainController } from './controllers/injected-drain/controller.ts';
 import type { DrainLog } from './controllers/injected-drain/drain-log.ts';
 import { orderBookController } from './controllers/order-book/controller.ts';
 import { sequenceCounterController } from './controllers/sequence-counter/controller.ts';
 
-export interface ControllersOptions {
+export interface ControllersOptions extends Omit<WorkloadOptions, 'fleetUpgrades'> {
   readonly catalog: ImageCatalog;
   /** Evaluates the analysis metrics of AppDeployments. */
   readonly measure?: Measure;
   /** Whether the operator may read Nodes and FleetUpgrades, which are cluster-scoped. Default: true. */
   readonly nodes?: boolean;
-  /** Namespaces in which the operator creates nothing. */
-  readonly excluded?: ReadonlySet<string>;
-  /** The operator's namespace, which records what each counter and order book has issued. */
-  readonly homeNamespace?: string;
-  /** Who chooses the user and group IDs of workload pods. Default: `fixed`. */
-  readonly podSecurityIds?: PodSecurityIds;
-  /** Further NetworkPolicy peers that may reach the metrics ports. */
-  readonly scraperPeers?: ScraperPeers | undefined;
   /** Receives the drains of pods with an injected agent. */
   readonly drains?: DrainLog;
 }

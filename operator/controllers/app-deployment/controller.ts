@@ -24,16 +24,13 @@ import {
   Service,
 } from '@sluice/runtime';
 import { ourChildren } from '../children/labels.ts';
-import type { PodSecurityIds } from '../children/pod-security.ts';
+import type { WorkloadOptions } from '../children/platform.ts';
 import { watchingRoutes } from '../children/routes.ts';
 import { planSettings } from '../framework/failure-reporting.ts';
 import { isOrphaning } from '../framework/orphaning.ts';
-import { type Kind, reconcileKind } from '../framework/reconcile-kind.ts';
+import { emptyPlan, type Kind, reconcileKind } from '../framework/reconcile-kind.ts';
 import { releaseOversized } from '../framework/release-oversized.ts';
 import { proxyObserver } from './drain/observe-proxies.ts';
-import type { ReleasePort } from './drain/released-ports.ts';
-import type { ShortenDrains } from './drain/shortened-drains.ts';
-import type { ProlongDrains } from './drain/stand-ins.ts';
 import { createAppFleet } from './fleet/observe-fleet.ts';
 import { withReleaseStatus } from './fleet/release-status.ts';
 import { appOfPod, POD_FINALIZER, SERVING_CONDITION } from './names.ts';
@@ -43,10 +40,8 @@ import { type AdmitClients, type AppEffect, POLL_MS, plan, type ReleasePods } fr
 import { holdsReport, podState } from './pods.ts';
 import { type Measure, noPrometheus } from './rollout/prometheus.ts';
 
-export interface AppDeploymentOptions {
+export interface AppDeploymentOptions extends Pick<WorkloadOptions, 'podSecurityIds' | 'excluded' | 'fleetUpgrades'> {
   readonly catalog: Pick<ImageCatalog, 'drain' | 'imagePullSecrets'>;
-  /** Who chooses the user ID of pods whose template specifies none. Default: `fixed`. */
-  readonly podSecurityIds?: PodSecurityIds;
   /** Reads a draining pod's connection counts. Default: an HTTP request to the pod's IP address. */
   readonly poll?: PollDrain;
   /** Evaluates the queries in spec.analysis and spec.activityQuery. Default: reports that no Prometheus is configured. */
@@ -56,10 +51,6 @@ export interface AppDeploymentOptions {
    * counts as lost, and gateways in other namespaces are not recognized. Default: true.
    */
   readonly nodes?: boolean;
-  /** Namespaces in which the operator creates nothing. */
-  readonly excluded?: ReadonlySet<string>;
-  /** Whether the controller may read FleetUpgrades, which are cluster-scoped. Default: false. */
-  readonly fleetUpgrades?: boolean;
 }
 
 /** Creates the controller that reconciles AppDeployments. Start one per operator. */
@@ -100,15 +91,26 @@ export function appDeploymentController({
       };
     },
     plan: (observed, nowMs, rejection) => withReleaseStatus(plan(observed, nowMs, rejection), observed, nowMs),
-    perform: (ctx, app, effect) => {
-      if (effect.kind === 'ShortenDrains') return shortenDrains(effect);
-      if (effect.kind === 'ProlongDrains') return prolongDrains(effect);
-      if (effect.kind === 'ReleasePort') return releasePorts(effect);
-      if (effect.kind === 'PatchPod') return patchPod(ctx, effect.pod, effect.patch);
-      return effect.kind === 'ReleasePods' ? releaseCounted(ctx, app, effect) : admitClients(ctx, effect);
-    },
+    perform,
   };
   return (fleet?.watch(sources) ?? sources).concurrency(8).reconcile(reconcileKind(kind, excluded));
+}
+
+function perform(ctx: ReconcileContext, app: AppDeployment, effect: AppEffect): Promise<unknown> {
+  switch (effect.kind) {
+    case 'ShortenDrains':
+      return Promise.all(effect.pods.map((pod) => shortenDrain(pod, effect.seconds)));
+    case 'ProlongDrains':
+      return Promise.all(effect.pods.map(prolongDrain));
+    case 'ReleasePort':
+      return Promise.all(effect.pods.map((pod) => releasePort(pod, effect.port)));
+    case 'PatchPod':
+      return patchPod(ctx, effect.pod, effect.patch);
+    case 'ReleasePods':
+      return releaseCounted(ctx, app, effect);
+    case 'AdmitClients':
+      return admitClients(ctx, effect);
+  }
 }
 
 /**
@@ -120,7 +122,9 @@ async function releaseCounted(ctx: ReconcileContext, app: AppDeployment, { pods 
   const entries = now?.status?.revisions?.flatMap(({ draining = [] }) => draining) ?? [];
   const counted = new Set(entries.filter(({ connections }) => connections !== undefined).map(({ pod }) => pod));
   for (const pod of pods) {
-    if (!counted.has(pod.metadata.name)) throw notCounted(pod);
+    const { name } = pod.metadata;
+    if (!counted.has(name))
+      throw new KubeApiError(409, 'Conflict', `the status no longer has the connection counts of pod ${name}`);
     await release(ctx, pod);
   }
 }
@@ -136,18 +140,6 @@ async function admitClients({ client, signal, nowMs }: ReconcileContext, { pods 
   }
 }
 
-async function shortenDrains({ pods, seconds }: ShortenDrains): Promise<void> {
-  await Promise.all(pods.map((pod) => shortenDrain(pod, seconds)));
-}
-
-async function prolongDrains({ pods }: ProlongDrains): Promise<void> {
-  await Promise.all(pods.map(prolongDrain));
-}
-
-async function releasePorts({ pods, port }: ReleasePort): Promise<void> {
-  await Promise.all(pods.map((pod) => releasePort(pod, port)));
-}
-
 /** Patches the observed pod, if it still exists. The UID keeps the patch from applying to a newer pod with its name. */
 async function patchPod(
   { client, signal }: ReconcileContext,
@@ -160,10 +152,6 @@ async function patchPod(
   } catch (error) {
     if (!(error instanceof KubeApiError && error.status === 404)) throw error;
   }
-}
-
-function notCounted({ metadata: { name } }: Pod): KubeApiError {
-  return new KubeApiError(409, 'Conflict', `the status no longer has the connection counts of pod ${name}`);
 }
 
 /**
@@ -181,13 +169,7 @@ async function releaseWithPods(key: ObjectKey, ctx: ReconcileContext): Promise<R
     ...scalers.map((object) => ({ resource: HorizontalPodAutoscaler, object })),
     ...replicaSets.map((object) => ({ resource: ReplicaSet, object, propagationPolicy: 'Background' as const })),
   ];
-  await executePlan(
-    ctx,
-    AppDeployment,
-    app,
-    { apply: [], delete: unwanted, status: undefined, events: [] },
-    planSettings,
-  );
+  await executePlan(ctx, AppDeployment, app, { ...emptyPlan, delete: unwanted }, planSettings);
   for (const pod of pods.filter((one) => holdsReport(one) && podState(one, ctx.nowMs) === 'ended'))
     await release(ctx, pod);
   return requeueAfter(POLL_MS);

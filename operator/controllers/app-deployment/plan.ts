@@ -4,6 +4,7 @@ import { exposureRequeueMs } from '../children/exposure.ts';
 import type { Rejection } from '../framework/acceptance.ts';
 import { isOrphaning } from '../framework/orphaning.ts';
 import type { KindPlan } from '../framework/reconcile-kind.ts';
+import { emptyPlan } from '../framework/reconcile-kind.ts';
 import { idleStateOf } from './activity.ts';
 import { assess, type Model } from './assess.ts';
 import { configDelays, configStatusFields } from './config/config-status.ts';
@@ -52,8 +53,6 @@ export interface AdmitClients {
 export type AppEffect = ReleasePods | AdmitClients | ShortenDrains | ProlongDrains | ReleasePort | PatchPod;
 export type AppPlan = KindPlan<AppDeploymentStatus, AppEffect>;
 
-const emptyPlan = { before: [], apply: [], delete: [], events: [], after: [] };
-
 /** The interval at which live connection counts are polled while pods drain. */
 export const POLL_MS = 2000;
 
@@ -67,7 +66,7 @@ export function plan(given: Observed, nowMs: number, rejection?: Rejection): App
   const { app } = observed;
   // With `--cascade=orphan`, the app is deleted at once and its children keep serving. Pod finalizers are removed as the
   // pods terminate.
-  if (isOrphaning(app)) return { ...emptyPlan, status: undefined, finalizer: false };
+  if (isOrphaning(app)) return { ...emptyPlan, finalizer: false };
   const unsupported = unsupportedRevisionStatus(observed, nowMs);
   if (unsupported !== undefined) return { ...emptyPlan, status: unsupported, finalizer: true };
   const model = assess(observed, nowMs, rejection);

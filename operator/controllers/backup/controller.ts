@@ -1,17 +1,13 @@
 import { Backup, type BackupStatus, OrderBook } from '@sluice/api';
 import { type Controller, controller, Lease } from '@sluice/runtime';
 import { ourChildren } from '../children/labels.ts';
+import type { WorkloadOptions } from '../children/platform.ts';
 import { type Kind, reconcileKind } from '../framework/reconcile-kind.ts';
 import { type Observed, observe } from './observe.ts';
 import { plan } from './plan.ts';
 
-export interface BackupOptions {
-  /** Namespaces in which the operator does not act. */
-  readonly excluded?: ReadonlySet<string>;
-}
-
 /** Keeps the status of every Backup in step with the report of its order book's backup pod. */
-export function backupController({ excluded = new Set() }: BackupOptions = {}): Controller {
+export function backupController({ excluded = new Set() }: Pick<WorkloadOptions, 'excluded'> = {}): Controller {
   const kind: Kind<Backup, Observed, BackupStatus, never> = {
     resource: Backup,
     observe,

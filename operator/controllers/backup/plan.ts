@@ -6,6 +6,7 @@ import type { Rejection } from '../framework/acceptance.ts';
 import { withConditionWarnings } from '../framework/condition-warnings.ts';
 import { setConditionsWithKstatus } from '../framework/kstatus.ts';
 import type { KindPlan } from '../framework/reconcile-kind.ts';
+import { emptyPlan } from '../framework/reconcile-kind.ts';
 import type { Observed } from './observe.ts';
 
 // A Backup has no children. The OrderBook controller passes pending requests to the backup pod, and this plan mirrors the pod's report.
@@ -38,9 +39,7 @@ export function plan(observed: Observed, nowMs: number, rejection?: Rejection): 
   const reasons = { stalled: [rejection?.reason ?? 'BackupFails'], atRest: ['Expired'] };
   const conditions = setConditionsWithKstatus(before?.conditions, [ready], reasons, { generation, nowMs });
   return {
-    before: [],
-    apply: [],
-    delete: [],
+    ...emptyPlan,
     status: { observedGeneration: generation, conditions, ...facts },
     events: withConditionWarnings([], {
       kind: 'Backup',
@@ -48,7 +47,6 @@ export function plan(observed: Observed, nowMs: number, rejection?: Rejection): 
       after: conditions,
       isRollingOut: false,
     }),
-    after: [],
     ...(requeueAfterMs !== undefined && { requeueAfterMs }),
   };
 }

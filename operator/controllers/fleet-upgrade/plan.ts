@@ -3,13 +3,12 @@ import type { EventInput } from '@sluice/runtime';
 import type { Rejection } from '../framework/acceptance.ts';
 import { withConditionWarnings } from '../framework/condition-warnings.ts';
 import type { KindPlan } from '../framework/reconcile-kind.ts';
+import { emptyPlan } from '../framework/reconcile-kind.ts';
 import { assess, resumeOf } from './assess.ts';
 import type { Observed } from './observe.ts';
 import { progressOf } from './progress.ts';
 import { expiredUpgrades } from './prune.ts';
 import { completedStatus, statusOf } from './status.ts';
-
-const noChildren = { before: [], apply: [], delete: [], after: [] } as const;
 
 /**
  * Computes the plan for a FleetUpgrade, without side effects. The status is written with a compare-and-swap, so neither
@@ -21,8 +20,7 @@ export function plan(
   rejection?: Rejection,
 ): KindPlan<FleetUpgradeStatus, FleetUpgrade> {
   const upgrade = restartedIfResumed(observed.upgrade);
-  if (upgrade.status?.completionTime !== undefined)
-    return { ...noChildren, status: completedStatus(upgrade), events: [] };
+  if (upgrade.status?.completionTime !== undefined) return { ...emptyPlan, status: completedStatus(upgrade) };
   const model = assess({ ...observed, upgrade }, nowMs, rejection);
   const { ready, requeueAfterMs } = progressOf(upgrade, model, nowMs);
   const status = statusOf(upgrade, model, ready, nowMs);
@@ -33,7 +31,7 @@ export function plan(
     isRollingOut: true,
   };
   return {
-    ...noChildren,
+    ...emptyPlan,
     status,
     after: status.completionTime === undefined ? [] : expiredUpgrades({ ...upgrade, status }, observed),
     events: withConditionWarnings(milestones(upgrade, status), change),

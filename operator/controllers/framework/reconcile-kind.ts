@@ -33,6 +33,9 @@ export interface KindPlan<Status, Effect> extends Plan<Status> {
   readonly after: readonly Effect[];
 }
 
+/** A plan that writes nothing. */
+export const emptyPlan = { before: [], apply: [], delete: [], status: undefined, events: [], after: [] } as const;
+
 /** The kind-specific steps of a reconcile. */
 export interface Kind<Primary extends Conditioned, Observed, Status, Effect> {
   readonly resource: Resource<Primary>;
@@ -48,7 +51,7 @@ export interface Kind<Primary extends Conditioned, Observed, Status, Effect> {
   /**
    * Performs one effect. It must be idempotent: after a crash or a conflict, the next plan requests the effect again.
    */
-  readonly perform: (ctx: ReconcileContext, primary: Primary, effect: Effect) => Promise<void>;
+  readonly perform: (ctx: ReconcileContext, primary: Primary, effect: Effect) => Promise<unknown>;
 }
 
 /** The delay before the reconcile that follows an adoption. The runtime also waits until the caches show the writes. */

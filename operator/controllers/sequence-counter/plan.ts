@@ -6,6 +6,7 @@ import { obsoletePolicy } from '../children/network-policy.ts';
 import { desiredRoutes, obsoleteRoutes } from '../children/routes.ts';
 import { isDenied, type Rejection } from '../framework/acceptance.ts';
 import type { KindPlan } from '../framework/reconcile-kind.ts';
+import { emptyPlan } from '../framework/reconcile-kind.ts';
 import { channelRequeueMs } from '../framework/release-channel.ts';
 import { type HighWaterWritten, highWaterStep } from '../framework/status-throttle.ts';
 import { assess, type Model } from './assess.ts';
@@ -42,8 +43,6 @@ const NEXT_STEP_MS = 50;
 const WAIT_FOR_PODS_MS = 2_000;
 const WAIT_FOR_COLLECTOR_MS = 1_000;
 
-const nothing = { apply: [], delete: [], status: undefined, events: [], after: [] };
-
 /**
  * Computes the desired state from the observed state, without side effects. `rejection` is the reason why a previous
  * plan, computed without it, could not be applied.
@@ -53,11 +52,11 @@ export function plan(observed: Observed, nowMs: number, rejection?: Rejection): 
   if (model.counter.metadata.deletionTimestamp !== undefined) {
     // The garbage collector deletes the children. The ledger follows deletionPolicy.
     const before = disposeLedger(model);
-    if (before === 'wait') return { ...nothing, before: [], requeueAfterMs: WAIT_FOR_COLLECTOR_MS };
-    return { ...nothing, before, finalizer: false };
+    if (before === 'wait') return { ...emptyPlan, requeueAfterMs: WAIT_FOR_COLLECTOR_MS };
+    return { ...emptyPlan, before, finalizer: false };
   }
   const { changes = [], created, children } = model.rejection === undefined ? planLedger(model) : planRejected(model);
-  if (children === 'Replan') return { ...nothing, before: changes, requeueAfterMs: NEXT_STEP_MS };
+  if (children === 'Replan') return { ...emptyPlan, before: changes, requeueAfterMs: NEXT_STEP_MS };
   const { apply, delete: obsolete } = planChildren(model, children);
   const numbers = numbersStatus(model);
   const { after, waitMs } = highWaterStep(numbers.moved, model.highWaterDueInMs);
@@ -141,7 +140,7 @@ function planChildren(model: Model, action: 'Run' | 'Stop' | 'Leave'): Pick<Coun
   const { counter, image, statefulSet, members, memberCount } = model;
   const { name } = counter.metadata;
   const { expose } = model.exposure;
-  if (image === undefined || action === 'Leave') return nothing;
+  if (image === undefined || action === 'Leave') return emptyPlan;
   if (action === 'Stop') {
     // No child is created, so that a cluster restore that is still running does not find the children's names taken.
     const isRunning = statefulSet !== undefined && isOwn(counter, statefulSet);
