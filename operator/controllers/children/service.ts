@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import type { ServiceSettings, Tls } from '@sluice/api';
 import { SERVICE_PORT } from '@sluice/contract';
 import { ConfigMap, type ObjectMeta, type PlannedApply, PodDisruptionBudget, Service } from '@sluice/runtime';
@@ -69,5 +69,5 @@ export function disruptionBudget(
 }
 
 export function digest(text: string): string {
-  return createHash('sha256').update(text).digest('hex').slice(0, 16);
+  return hash('sha256', text).slice(0, 16);
 }

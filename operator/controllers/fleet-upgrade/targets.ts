@@ -27,8 +27,7 @@ export function targetsOf(upgrade: FleetUpgrade, resources: readonly FleetMember
   function periodOf(members: readonly FleetMember[]): Period | undefined {
     const schedules = members.map((one) => one.spec.maintenance);
     const key = JSON.stringify(schedules);
-    if (!periods.has(key)) periods.set(key, nextOpenPeriod([...schedules, spec.maintenance], nowMs));
-    return periods.get(key);
+    return periods.getOrInsertComputed(key, () => nextOpenPeriod([...schedules, spec.maintenance], nowMs));
   }
 
   /** Adds the resource to one of the lists other than `skipped`, or returns why it is skipped. */
@@ -102,8 +101,5 @@ function withStandbysFirst(targets: Targets, standbysOf: (primary: FleetMember) 
 /** Parsing a version for each of 10,000 resources would dominate a reconcile. */
 function memoize<K, V>(compute: (key: K) => V): (key: K) => V {
   const known = new Map<K, V>();
-  return (key) => {
-    const value = known.getOrInsertComputed(key, () => compute(key));
-    return value;
-  };
+  return (key) => known.getOrInsertComputed(key, compute);
 }

@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { parseJson, propertiesOf } from '@sluice/contract';
 import {
   ConfigMap,
@@ -103,6 +103,6 @@ export function entryKey({ kind, metadata }: KubeObject): string {
 }
 
 function configMapKey(home: string, primary: KubeObject): ObjectKey {
-  const digit = createHash('sha256').update(entryKey(primary)).digest('hex').charAt(0);
+  const digit = hash('sha256', entryKey(primary)).charAt(0);
   return { namespace: home, name: `sluice-issued-${digit}` };
 }

@@ -32,10 +32,7 @@ export function nextOpenPeriod(schedules: readonly Maintenance[], nowMs: number)
     const periods = schedule.windows.flatMap((window) => periodsOf(window, nowMs));
     open = open.flatMap((one) => overlaps(one, periods));
   }
-  return open.reduce<Period | undefined>(
-    (first, one) => (first && first.startMs <= one.startMs ? first : one),
-    undefined,
-  );
+  return open.toSorted((a, b) => a.startMs - b.startMs)[0];
 }
 
 function overlaps({ startMs, endMs }: Period, periods: readonly Period[]): Period[] {
@@ -61,11 +58,8 @@ function periodsOf({ days, startTime, durationSeconds, timeZone }: MaintenanceWi
 /** A time that a daylight saving change skips moves forward, and one that occurs twice means its first occurrence. */
 function startOf(timeZone: string, day: number, plainTime: string): number {
   if (starts.size >= MAX_CACHED_STARTS) starts.clear();
-  const key = `${timeZone} ${day} ${plainTime}`;
-  const startMs =
-    starts.get(key) ?? EPOCH.add({ days: day }).toZonedDateTime({ timeZone, plainTime }).epochMilliseconds;
-  starts.set(key, startMs);
-  return startMs;
+  const compute = () => EPOCH.add({ days: day }).toZonedDateTime({ timeZone, plainTime }).epochMilliseconds;
+  return starts.getOrInsertComputed(`${timeZone} ${day} ${plainTime}`, compute);
 }
 
 function isTimeZone(name: string): boolean {

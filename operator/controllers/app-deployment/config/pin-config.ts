@@ -2,7 +2,7 @@
  * Makes the content of ConfigMaps part of a revision. The pods refer to immutable copies whose names contain a digest of
  * the content, so a change gives a new pod template, and an earlier revision keeps the content that it had.
  */
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import type { AppDeployment } from '@sluice/api';
 import { referencedNames, renameReferences } from '@sluice/contract';
 import { ConfigMap, canonicalJson, type ReconcileContext } from '@sluice/runtime';
@@ -31,7 +31,7 @@ export function pinConfig({ metadata: { name }, spec }: AppDeployment, configMap
   const sources = configMaps.map((source) => {
     const content = canonicalJson([name, source.metadata.name, source.data ?? {}, source.binaryData ?? {}]);
     const prefix = `${name}-${source.metadata.name}`.slice(0, 200).replace(/\.$/, '');
-    return { source, snapshot: `${prefix}-${createHash('sha256').update(content).digest('hex').slice(0, 10)}` };
+    return { source, snapshot: `${prefix}-${hash('sha256', content).slice(0, 10)}` };
   });
   if (sources.length === 0 || spec.template?.spec === undefined) return { spec, sources };
   const names = new Map(sources.map(({ source, snapshot }) => [source.metadata.name, snapshot]));

@@ -3,7 +3,7 @@
  * knows only built-in kinds, so an annotated app gets a Deployment without replicas that refers to the same Secrets and
  * ConfigMaps. When Reloader changes that Deployment's template, the operator restarts the app's pods.
  */
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import type { AppDeployment, AppDeploymentStatus } from '@sluice/api';
 import { referencedNames } from '@sluice/contract';
 import { Deployment, type PlannedApply, type PlannedDelete, rfc3339 } from '@sluice/runtime';
@@ -63,10 +63,7 @@ export function lastReloadOf({ app, reloadTarget }: Observed, nowMs: number): Ap
   const annotation = template?.metadata?.annotations?.[RELOADED_ANNOTATION];
   const known = app.status?.lastReload;
   if (variables.length === 0 && annotation === undefined) return known;
-  const digest = createHash('sha256')
-    .update(JSON.stringify([variables, annotation]))
-    .digest('hex')
-    .slice(0, 16);
+  const digest = hash('sha256', JSON.stringify([variables, annotation])).slice(0, 16);
   // Creation times have a resolution of one second, and pods from the current second may have the earlier content.
   return digest === known?.digest ? known : { digest, time: rfc3339(nowMs + 1_000) };
 }

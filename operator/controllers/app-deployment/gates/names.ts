@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import type { Gate } from '@sluice/api';
 import { canonicalJson } from '@sluice/runtime';
 
@@ -17,13 +17,11 @@ export const ROLLOUT_ANNOTATION = 'sluice.dev/rollout-start';
 
 /** Returns the Job's name, which is the same in every reconcile. `step` is the hash of the step that runs the gate, or ''. */
 export function gateJobName(app: string, revision: string, { name, before }: Gate, step: string): string {
-  const digest = createHash('sha256')
-    .update(JSON.stringify([app, revision, name, before, step]))
-    .digest('hex');
+  const digest = hash('sha256', JSON.stringify([app, revision, name, before, step]));
   return `${`${app}-${name}`.slice(0, 52)}-${digest.slice(0, 10)}`;
 }
 
 /** Returns a digest that changes whenever a user edits the gate. */
 export function gateDigest(gate: Gate): string {
-  return createHash('sha256').update(canonicalJson(gate)).digest('hex').slice(0, 10);
+  return hash('sha256', canonicalJson(gate)).slice(0, 10);
 }

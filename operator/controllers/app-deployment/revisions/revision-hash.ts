@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import type { AppDeploymentSpec } from '@sluice/api';
 import { REVISION_LABEL } from '@sluice/contract';
 import { canonicalJson, type ReplicaSet } from '@sluice/runtime';
@@ -65,5 +65,5 @@ function textDigest({ version, image, ports, template }: AppDeploymentSpec): str
 }
 
 function digest(content: unknown): string {
-  return createHash('sha256').update(canonicalJson(content)).digest('hex').slice(0, 8);
+  return hash('sha256', canonicalJson(content)).slice(0, 8);
 }

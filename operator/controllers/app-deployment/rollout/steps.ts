@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import type { AppDeployment, Gate } from '@sluice/api';
 
 type Spec = AppDeployment['spec'];
@@ -103,14 +103,9 @@ export function smokeTestSteps({ gates = [] }: Pick<Spec, 'gates'>, desired: num
 
 function previewStep(all: readonly Gate[], autoPromote: boolean): Omit<Step, 'pods' | 'kept'> {
   const gates = all.filter(({ before }) => before === 'Traffic');
-  const hash = stepHash(
-    'preview',
-    autoPromote,
-    [],
-    gates.map(({ name }) => name),
-  );
+  const names = gates.map(({ name }) => name);
   return {
-    hash,
+    hash: stepHash('preview', autoPromote, [], names),
     isHidden: true,
     takesOver: false,
     pauseSeconds: 0,
@@ -128,7 +123,7 @@ function stepHash(
   gates: readonly string[] = [],
 ): string {
   const text = JSON.stringify([target, autoPromote, analysis.toSorted(), ...gates.toSorted()]);
-  return createHash('sha256').update(text).digest('hex').slice(0, 8);
+  return hash('sha256', text).slice(0, 8);
 }
 
 /** Sizes the new revision for its traffic weight, and keeps all old pods so that an abort needs no new pods. */
