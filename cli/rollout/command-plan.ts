@@ -3,6 +3,7 @@ import {
   RESTART_AT_ANNOTATION,
   RESTARTED_ANNOTATION,
   ROLLOUT_ACTION_ANNOTATION,
+  type RolloutAction,
   rolloutActions,
 } from '@sluice/contract';
 import { DeployError } from '../errors.ts';
@@ -23,9 +24,7 @@ export interface CommandPlan {
   readonly failureIn: (after: AppDeployment) => string | undefined;
 }
 
-type Action = (typeof rolloutActions)[keyof typeof rolloutActions];
-
-export function planAction(app: AppDeployment, action: Action, nowMs: number): CommandPlan {
+export function planAction(app: AppDeployment, action: RolloutAction, nowMs: number): CommandPlan {
   if (action === rolloutActions.abort) return planAbort(app, nowMs);
   requireActive(app);
   const { name } = app.metadata;
@@ -91,7 +90,7 @@ export function planRestart(app: AppDeployment, nowMs: number): CommandPlan {
 }
 
 /** Returns a value for the rollout annotation. The time distinguishes it from the previous request. */
-export function requestText(action: Action, nowMs: number, restrictions = ''): string {
+export function requestText(action: RolloutAction, nowMs: number, restrictions = ''): string {
   return `${action} ${new Date(nowMs).toISOString()} ${restrictions}`.trimEnd();
 }
 

@@ -18,6 +18,7 @@ export const rolloutActions = {
   /** Only admits the version that the request names. */
   admit: 'admit',
 } as const;
+export type RolloutAction = (typeof rolloutActions)[keyof typeof rolloutActions];
 
 /** Label on the pods of an AppDeployment. Its value is the AppDeployment's name. */
 export const APP_LABEL = 'sluice.dev/app-deployment';

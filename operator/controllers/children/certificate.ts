@@ -1,9 +1,6 @@
 import type { Tls } from '@sluice/api';
 import { variables } from '@sluice/contract';
-import type { StatefulSet } from '@sluice/runtime';
-
-type PodSpec = NonNullable<NonNullable<StatefulSet['spec']>['template']['spec']>;
-type Container = PodSpec['containers'][number];
+import type { Container, PodSpec } from './pod-settings.ts';
 
 const FOLDER = '/etc/sluice-tls';
 

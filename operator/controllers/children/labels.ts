@@ -14,8 +14,8 @@ import {
 /** The value of `app.kubernetes.io/name` on all objects that belong to resources of one kind. */
 export type AppName = Slug<KindName> | 'order-book-backup';
 
-const NAME_LABEL = 'app.kubernetes.io/name';
-const INSTANCE_LABEL = 'app.kubernetes.io/instance';
+export const NAME_LABEL = 'app.kubernetes.io/name';
+export const INSTANCE_LABEL = 'app.kubernetes.io/instance';
 /** The prefix of the label and annotation keys that are reserved for Sluice. */
 export const OUR_PREFIX = 'sluice.dev/';
 /** The label on every object that the operator creates. It is never part of a pod selector. */

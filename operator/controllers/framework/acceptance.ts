@@ -10,13 +10,10 @@ import {
 } from '@sluice/api';
 import type { ConditionInput } from '@sluice/runtime';
 import { lt, valid } from 'semver';
+import type { Explanation } from './checks.ts';
 
-/** The reason why a spec cannot be applied. The last accepted spec keeps running. */
-export interface Rejection {
-  /** The condition reason, in CamelCase. */
-  readonly reason: string;
-  readonly message: string;
-}
+/** Why a spec cannot be applied, with a condition reason in CamelCase. The last accepted spec keeps running. */
+export type Rejection = Explanation;
 
 /** Whether the API server denied a write. Repeating the write would keep the status from reporting the denial. */
 export function isDenied(rejection: Rejection | undefined): boolean {

@@ -1,11 +1,9 @@
-import { DEADLINE_ANNOTATION } from '@sluice/drain';
+import { type Container, DEADLINE_ANNOTATION } from '@sluice/drain';
 import type { ConditionInput, Pod } from '@sluice/runtime';
 
 // Istio adds its proxy to a pod after the operator has rendered the template, so the proxy has no drain hook. As a
 // regular container it receives SIGTERM when the drain starts and exits after `terminationDrainDuration`, which closes
 // every connection (istio/istio#34855). As a native sidecar, it is an init container and outlives the app.
-
-type Container = NonNullable<Pod['spec']>['containers'][number];
 
 const PROXY_CONTAINER = 'istio-proxy';
 /** Istio's default for `terminationDrainDuration`. */

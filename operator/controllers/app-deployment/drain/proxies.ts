@@ -1,6 +1,7 @@
 /** Recognizes the gateways that keep a pool of connections to a pod. */
 import { type DrainReport, SETTLE_SECONDS } from '@sluice/drain';
 import { type Pod, selectsLabels } from '@sluice/runtime';
+import { NAME_LABEL } from '../../children/labels.ts';
 
 interface Proxy {
   readonly name: string;
@@ -14,8 +15,6 @@ interface Proxy {
 
 /** The proxies by the IP addresses of their pods. */
 export type Proxies = ReadonlyMap<string, Proxy>;
-
-const NAME_LABEL = 'app.kubernetes.io/name';
 
 const knownProxies: readonly Proxy[] = [
   {

@@ -1,7 +1,5 @@
 import type { AppDeployment } from '@sluice/api';
-import { ROLLOUT_ACTION_ANNOTATION, rolloutActions } from '@sluice/contract';
-
-export type RolloutAction = (typeof rolloutActions)[keyof typeof rolloutActions];
+import { ROLLOUT_ACTION_ANNOTATION, type RolloutAction, rolloutActions } from '@sluice/contract';
 
 const known: ReadonlySet<string> = new Set(Object.values(rolloutActions));
 /** The maximum length of `status.handledRequest`. */

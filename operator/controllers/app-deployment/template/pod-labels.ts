@@ -1,11 +1,9 @@
 import { type AppDeployment, kindNames, slugOf } from '@sluice/api';
-import { managedByLabel, OUR_PREFIX } from '../../children/labels.ts';
+import { INSTANCE_LABEL, managedByLabel, NAME_LABEL, OUR_PREFIX } from '../../children/labels.ts';
 import { appLabels, revisionSelector } from '../names.ts';
 
 type Spec = Pick<AppDeployment['spec'], 'template' | 'version'>;
 
-const NAME_LABEL = 'app.kubernetes.io/name';
-const INSTANCE_LABEL = 'app.kubernetes.io/instance';
 const TEMPLATE_HASH_LABEL = 'pod-template-hash';
 /** The values of `app.kubernetes.io/name` by which Services and NetworkPolicies select Sluice's own pods. */
 const reservedNames = [...kindNames.map(slugOf), 'order-book-backup'];

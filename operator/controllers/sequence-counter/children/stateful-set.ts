@@ -6,7 +6,7 @@ import { containerResources } from '../../children/container-resources.ts';
 import { ISOLATION_ANNOTATION, isolationOf } from '../../children/network-policy.ts';
 import { hasPodSettings, settingsAnnotations, templatePlatform } from '../../children/platform.ts';
 import { fromField, restrictedContainer, restrictedPod, USER } from '../../children/pod-security.ts';
-import { type PodTemplate, withPodSettings } from '../../children/pod-settings.ts';
+import { type Container, type PodSpec, type PodTemplate, withPodSettings } from '../../children/pod-settings.ts';
 import { CONFIG_ANNOTATION } from '../../children/service.ts';
 import { isUpdating } from '../../children/stateful-set-update.ts';
 import { tracingEnvironment } from '../../children/tracing.ts';
@@ -15,8 +15,6 @@ import type { ExternalStore } from '../ledger/location.ts';
 import { counterChild, counterLabels } from '../spec/labels.ts';
 import { CONFIG_FILE, CONFIG_FOLDER, configDigest, STORE_FOLDER } from './config.ts';
 import type { ChildrenInput } from './input.ts';
-
-type PodSpec = NonNullable<NonNullable<StatefulSet['spec']>['template']['spec']>;
 
 /** On the pod template: the generation of the StatefulSet whose rollout a later configuration interrupted. */
 const INTERRUPTION_ANNOTATION = 'sluice.dev/interrupted-generation';
@@ -119,7 +117,7 @@ function storeVolume({ secretName }: ExternalStore) {
   return { name: 'ledger', secret: { secretName, optional: true, defaultMode: 0o440, items } };
 }
 
-function container({ counter, image, externalStore }: ChildrenInput): PodSpec['containers'][number] {
+function container({ counter, image, externalStore }: ChildrenInput): Container {
   const { tls, accessLog, pod } = counter.spec;
   const certificate = certificateParts(tls);
   const probe = (path: string) => ({ httpGet: { path, port: 'metrics' } });
