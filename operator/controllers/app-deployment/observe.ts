@@ -51,7 +51,7 @@ export interface Observed extends ObservedRoutes, ObservedGates {
   readonly pods: readonly Pod[];
   readonly services: readonly Service[];
   /** The Service with the app's name, if it is annotated for adoption and has not been adopted yet. */
-  readonly serviceToAdopt?: Service;
+  readonly serviceToAdopt?: Service | undefined;
   readonly autoscalers: readonly HorizontalPodAutoscaler[];
   readonly disruptionBudgets: readonly PodDisruptionBudget[];
   /** Live connection counts by pod name, for the draining pods that could be polled. */
@@ -113,7 +113,7 @@ export async function observe(
     pods,
     replicaSets,
     services,
-    ...(await findServiceToAdopt(ctx, app, services)),
+    serviceToAdopt: await findServiceToAdopt(ctx, app, services),
     autoscalers: ctx.cache.ownedBy(HorizontalPodAutoscaler, uid),
     disruptionBudgets: ctx.cache.ownedBy(PodDisruptionBudget, uid),
     ...observeRoutes(ctx, app),
@@ -164,13 +164,11 @@ async function findServiceToAdopt(
   { client, signal }: ReconcileContext,
   app: AppDeployment,
   services: readonly Service[],
-): Promise<Pick<Observed, 'serviceToAdopt'>> {
+): Promise<Service | undefined> {
   const { name, namespace = '' } = app.metadata;
-  if (app.spec.ports.length === 0 || services.some(({ metadata }) => metadata.name === name)) return {};
-  const serviceToAdopt = await client.get(Service, { namespace, name }, { signal });
-  return serviceToAdopt !== undefined && isHandedTo(app, serviceToAdopt, planSettings.adoptAnnotation)
-    ? { serviceToAdopt }
-    : {};
+  if (app.spec.ports.length === 0 || services.some(({ metadata }) => metadata.name === name)) return undefined;
+  const service = await client.get(Service, { namespace, name }, { signal });
+  return service !== undefined && isHandedTo(app, service, planSettings.adoptAnnotation) ? service : undefined;
 }
 
 type Revisions = Pick<Observed, 'pods' | 'replicaSets'>;

@@ -120,14 +120,8 @@ function revisionStatus(input: StatusInput, revision: Revision): RevisionStatus 
   const draining = retirement.entries.get(revision.revision) ?? [];
   const before = app.status?.revisions?.find(({ hash }) => hash === revision.revision)?.connections;
   const counted = retirement.counted.get(revision.revision);
-  if (
-    revision.revision !== currentRevision &&
-    revision.live === 0 &&
-    revision.requested === 0 &&
-    draining.length === 0
-  ) {
-    return undefined;
-  }
+  const isEmpty = revision.live === 0 && revision.requested === 0 && draining.length === 0;
+  if (isEmpty && revision.revision !== currentRevision) return undefined;
   const connections = addOutcomes(before ?? noConnections, counted ?? noConnections);
   const { route = 0, service = 0 } = input.traffic.shares.get(revision.revision) ?? {};
   return {

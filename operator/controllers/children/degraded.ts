@@ -11,13 +11,10 @@ export function readFaults(lease: Lease | undefined): string | undefined {
 export function degraded(leases: readonly (readonly [pod: string, Lease | undefined])[]): ConditionInput | undefined {
   const failing = leases.filter(([, lease]) => readFaults(lease) !== undefined);
   if (failing.length === 0) return undefined;
-  const messages = [...Map.groupBy(failing, ([, lease]) => readFaults(lease))].map(
-    ([faults, group]) =>
-      `${group
-        .map(([pod]) => pod)
-        .toSorted()
-        .join(', ')}: ${faults}`,
-  );
+  const messages = [...Map.groupBy(failing, ([, lease]) => readFaults(lease))].map(([faults, group]) => {
+    const pods = group.map(([pod]) => pod).toSorted();
+    return `${pods.join(', ')}: ${faults}`;
+  });
   const message = truncateMessage(messages.toSorted().join(' '));
   return { type: 'Degraded', status: 'True', reason: 'PersistentError', message };
 }

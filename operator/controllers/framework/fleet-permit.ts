@@ -47,11 +47,8 @@ export function createFleet<T extends Upgradable>(kind: Resource<T>): Fleet {
       if (resource.spec.upgrade !== 'Fleet') return undefined;
       const managed = managedIn(ctx);
       const sources = resource.status?.selectedVersion === undefined ? managed() : [resource];
-      return observeFleet(
-        ctx,
-        resource,
-        sources.flatMap(({ status }) => status?.haltedVersions ?? []),
-      );
+      const recorded = sources.flatMap(({ status }) => status?.haltedVersions ?? []);
+      return observeFleet(ctx, resource, recorded);
     },
   };
 }

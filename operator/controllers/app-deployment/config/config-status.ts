@@ -9,13 +9,8 @@ export function configStatusFields(
   observed: Observed,
   nowMs: number,
 ): Pick<AppDeploymentStatus, 'configMaps' | 'lastReload'> {
-  const configMaps = observed.config.sources.map(
-    ({
-      source: {
-        metadata: { name, resourceVersion = '0' },
-      },
-    }) => ({ name, resourceVersion }),
-  );
+  const sources = observed.config.sources.map(({ source }) => source.metadata);
+  const configMaps = sources.map(({ name, resourceVersion = '0' }) => ({ name, resourceVersion }));
   const lastReload = lastReloadOf(observed, nowMs);
   return { ...(configMaps.length > 0 && { configMaps }), ...(lastReload && { lastReload }) };
 }

@@ -16,13 +16,8 @@ export interface EffectiveSpec {
 }
 
 /** Returns the annotation for the ReplicaSet of the spec. The settings refer to each other and to the revision's ports. */
-export function releaseRecord({
-  upgrade,
-  gates,
-  strategy,
-  analysis,
-  drain,
-}: AppDeploymentSpec): Record<string, string> {
+export function releaseRecord(spec: AppDeploymentSpec): Record<string, string> {
+  const { upgrade, gates, strategy, analysis, drain } = spec;
   return upgrade === undefined ? {} : { [SETTINGS_ANNOTATION]: canonicalJson({ gates, strategy, analysis, drain }) };
 }
 

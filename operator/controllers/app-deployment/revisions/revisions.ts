@@ -79,6 +79,7 @@ function revisionFrom(
   const live = own.filter(isLive);
   const created = replicaSet?.metadata.creationTimestamp;
   const spec = replicaSet?.spec?.template?.spec ?? own[0]?.spec;
+  const versionLabel = own[0]?.metadata.labels?.['app.kubernetes.io/version'];
   const shared = sharedBy(replicaSet);
   const requested = replicaSet?.spec?.replicas ?? 0;
   const ready = live.filter(isReady).length;
@@ -89,7 +90,7 @@ function revisionFrom(
     replicaSet,
     shared,
     ports: appPorts(shared?.ports ?? []),
-    version: replicaSet?.metadata.annotations?.[VERSION_ANNOTATION] ?? versionLabel(own[0]) ?? app.spec.version,
+    version: replicaSet?.metadata.annotations?.[VERSION_ANNOTATION] ?? versionLabel ?? app.spec.version,
     image: spec?.containers.find((container) => container.name === APP_CONTAINER)?.image ?? app.spec.image,
     requested,
     livePods: live,
@@ -122,10 +123,6 @@ export function servedVersion(revisions: readonly Revision[]): string | undefine
 
 function byService(a: Revision, b: Revision): number {
   return b.ready - a.ready || b.requested - a.requested || a.createdMs - b.createdMs;
-}
-
-function versionLabel(pod: Pod | undefined): string | undefined {
-  return pod?.metadata.labels?.['app.kubernetes.io/version'];
 }
 
 /** Returns the number of pods that count toward a step. Hidden pods cannot become ready, so their containers decide. */

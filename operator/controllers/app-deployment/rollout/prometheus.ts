@@ -1,5 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import type { AppDeployment } from '@sluice/api';
+import { parseJson, propertiesOf } from '@sluice/contract';
 import type { Clock } from '@sluice/runtime/clock';
 import type { Measurement, Result } from './analysis.ts';
 import { confineQuery } from './confine-query.ts';
@@ -96,20 +97,10 @@ async function sendQuery(base: string, access: PrometheusAccess, namespace: stri
       why: `Prometheus denied access (HTTP ${status}). Check the operator's --prometheus-token-file and --prometheus-tenant`,
     };
   }
-  const body = parseResponse(text);
-  return body === undefined
-    ? { why: `--prometheus-url returned HTTP ${status} without a query result` }
-    : resultOf(body);
-}
-
-/** Parses a Prometheus API response. Returns undefined for any other text, such as the error page of a proxy. */
-function parseResponse(text: string): QueryResponse | undefined {
-  try {
-    const body = JSON.parse(text) as QueryResponse | null;
-    return body?.status === 'success' || body?.status === 'error' ? body : undefined;
-  } catch {
-    return undefined;
-  }
+  const body: QueryResponse = propertiesOf(parseJson(text));
+  if (body.status === 'success' || body.status === 'error') return resultOf(body);
+  // Any other text, such as the error page of a proxy, is not a response of the Prometheus API.
+  return { why: `--prometheus-url returned HTTP ${status} without a query result` };
 }
 
 interface QueryResponse {

@@ -105,13 +105,8 @@ function swappingPorts(ports: readonly AppPort[], before: readonly ServicePort[]
       ? { ...port, name: placeholderName(port.port) }
       : port;
   });
-  return [
-    ...reachable,
-    ...atFreeNumbers(
-      swapped.map(({ name }) => ({ name, targetPort: name })),
-      numbers,
-    ),
-  ];
+  const announced = swapped.map(({ name }) => ({ name, targetPort: name }));
+  return [...reachable, ...atFreeNumbers(announced, numbers)];
 }
 
 function hasPlaceholder(number: number, service: readonly ServicePort[]): boolean {
@@ -161,7 +156,8 @@ function namesOf(numbers: readonly number[], wanted: PortUser, before: readonly 
  * number applies to all pods, so it would route clients to pods that do not listen on it.
  */
 function targetOf(port: number, users: readonly PortUser[]): string | number {
-  const named = new Set(users.flatMap(({ ports }) => ports.filter((one) => one.servicePort === port)).map(nameOf));
+  const published = users.flatMap(({ ports }) => ports).filter(({ servicePort }) => servicePort === port);
+  const named = new Set(published.map(({ name }) => name));
   const served = users.map((user) => {
     const own = user.ports.find(({ servicePort }) => servicePort === port);
     return { ready: user.ready, port: own ?? user.ports.find(({ name }) => named.has(name)) };
@@ -179,8 +175,4 @@ function targetOf(port: number, users: readonly PortUser[]): string | number {
     .map(([name, list]) => ({ name, ready: list.reduce((sum, { ready }) => sum + ready, 0) }))
     .reduce((best, one) => (one.ready > best.ready ? one : best));
   return most.name ?? first.name;
-}
-
-function nameOf({ name }: AppPort): string {
-  return name;
 }
