@@ -9,13 +9,14 @@ import { createMetrics, type Metrics } from '../telemetry/metrics.ts';
 import { reflectorMetrics } from '../watch/metrics.ts';
 import { quarantineOf } from '../watch/quarantine.ts';
 import { NOT_SERVED, reflectorLabels, resourceName, runReflector } from '../watch/reflector.ts';
+import { compareVersions } from '../watch/resource-version.ts';
 import type { StoreEffect } from '../watch/state.ts';
 import type { IndexFunction } from './index-by.ts';
 import type { Change, Informer, InformerOptions, Informers } from './informer.ts';
 import { createMeanSize } from './mean-size.ts';
 import { type Cached, createReader } from './reader.ts';
 import { createStore } from './store.ts';
-import { createWaiters, type Waiters } from './waiters.ts';
+import { createWaiters } from './waiters.ts';
 
 export interface CreateInformersOptions {
   /** The cluster connection. The informers use only its transport. */
@@ -96,9 +97,10 @@ function createInformer<T extends KubeObject>(
   const { resource, metadataOnly, labels, namespaces, optional } = selection;
   const labelSelector = labelSelectorText(labels);
   const store = createStore<T>();
-  const waiters = new Map(namespaces.map((namespace): [string, Waiters] => [namespace, createWaiters(clock)]));
-  const waitersOf = ({ namespace }: Pick<ObjectKey, 'namespace'>): Waiters | undefined =>
-    waiters.get('') ?? waiters.get(namespace);
+  const waiters = createWaiters(clock);
+  /** Returns the watched namespace that covers a key, which is '' if one watch covers all. */
+  const watchOf = ({ namespace }: Pick<ObjectKey, 'namespace'>): string | undefined =>
+    namespaces.find((watched) => watched === '' || watched === namespace);
   const handlers: ((change: Change<T>) => void)[] = [];
   const servedHandlers: (() => void)[] = [];
   const indexes = new Map<string, IndexFunction<T>>();
@@ -143,7 +145,7 @@ function createInformer<T extends KubeObject>(
     metrics.quarantined.set(metricLabels, quarantined.size);
     objects.set(store.size());
     bytes.set(Math.round(store.size() * size.bytes()));
-    waiters.get(namespace)?.reached(effect.resourceVersion);
+    waiters.check();
     const wasServed = isServed;
     isServed = effect.resourceVersion !== NOT_SERVED;
     if (isServed !== wasServed) for (const handler of servedHandlers) handler();
@@ -159,7 +161,7 @@ function createInformer<T extends KubeObject>(
     isServed: () => isServed,
     whenSynced,
     selects: (key: Pick<ObjectKey, 'namespace'>, has: KubeObject['metadata']['labels']) =>
-      waitersOf(key) !== undefined && selectsLabels(labels, has),
+      watchOf(key) !== undefined && selectsLabels(labels, has),
     get: (key: ObjectKey) => store.get(key),
     index(name: string, valuesOf: IndexFunction<T>) {
       // Several controllers may declare the same index.
@@ -184,8 +186,11 @@ function createInformer<T extends KubeObject>(
     // The resourceVersions of a resource form one sequence, which the watch follows without gaps. A store that has
     // reached the version of a write has therefore seen that write and any earlier deletion, whichever object they
     // affected.
-    caughtUp: async (key: ObjectKey, resourceVersion: string, timeoutMs: number) =>
-      (await waitersOf(key)?.wait(resourceVersion, timeoutMs)) ?? true,
+    async caughtUp(key: ObjectKey, resourceVersion: string, timeoutMs: number) {
+      const namespace = watchOf(key);
+      const isReached = (): boolean => compareVersions(store.version(namespace) ?? '', resourceVersion) >= 0;
+      return namespace === undefined || (await waiters.wait(isReached, timeoutMs));
+    },
     missing() {
       if (pending.size === 0) return undefined;
       const where = [...pending].join(', ');

@@ -1,35 +1,30 @@
 import type { Clock } from '../clock.ts';
-import { compareVersions } from '../watch/resource-version.ts';
 
-/** Promises that wait for a store to reach a resourceVersion. */
+/** Promises that wait for a cache to reach a state. */
 export interface Waiters {
-  /** Resolves to true when `reached` has been called with `version` or a later one, or to false after `timeoutMs`. */
-  wait(version: string, timeoutMs: number): Promise<boolean>;
-  reached(version: string): void;
+  /** Resolves to true if `isReached` holds now or at a later `check`, or to false after `timeoutMs`. */
+  wait(isReached: () => boolean, timeoutMs: number): Promise<boolean>;
+  /** Call it after each change of the cache. */
+  check(): void;
 }
 
 export function createWaiters(clock: Clock): Waiters {
-  const waiting = new Set<{ version: string; settle: (caughtUp: boolean) => void }>();
-  let latest: string | undefined;
+  const waiting = new Map<(caughtUp: boolean) => void, () => boolean>();
   return {
-    wait(version, timeoutMs) {
-      if (latest !== undefined && compareVersions(latest, version) >= 0) return Promise.resolve(true);
+    wait(isReached, timeoutMs) {
+      if (isReached()) return Promise.resolve(true);
       return new Promise((resolve) => {
-        const entry = {
-          version,
-          settle: (caughtUp: boolean): void => {
-            waiting.delete(entry);
-            cancel();
-            resolve(caughtUp);
-          },
+        const settle = (caughtUp: boolean): void => {
+          waiting.delete(settle);
+          cancel();
+          resolve(caughtUp);
         };
-        const cancel = clock.setTimer(timeoutMs, () => entry.settle(false));
-        waiting.add(entry);
+        const cancel = clock.setTimer(timeoutMs, () => settle(false));
+        waiting.set(settle, isReached);
       });
     },
-    reached(version) {
-      latest = version;
-      for (const entry of waiting) if (compareVersions(version, entry.version) >= 0) entry.settle(true);
+    check() {
+      for (const [settle, isReached] of waiting) if (isReached()) settle(true);
     },
   };
 }

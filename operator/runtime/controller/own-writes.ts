@@ -1,7 +1,9 @@
 import type { Informer } from '../cache/index.ts';
+import { createWaiters } from '../cache/waiters.ts';
 import type { Clock } from '../clock.ts';
 import type { KubeClient } from '../kube/client.ts';
 import { type KubeObject, keyOf, keyText, type ObjectKey, type Resource } from '../kube/object.ts';
+import { resourceName } from '../watch/reflector.ts';
 
 /**
  * The expected effect of a write on the cache: either the object reaches this version, or the object with this UID is
@@ -57,9 +59,7 @@ export function createOwnWrites(): OwnWrites {
   const inProgress = new Map<string, VersionsInProgress>();
 
   function remember(id: string, write: Write): void {
-    const ofId = writes.get(id) ?? new Map<string, Write>();
-    ofId.set(`${write.resource.group}/${write.resource.plural}/${keyText(write.key)}`, write);
-    writes.set(id, ofId);
+    writes.getOrInsert(id, new Map()).set(`${resourceName(write.resource)}/${keyText(write.key)}`, write);
   }
 
   async function written<T extends KubeObject>(id: string, resource: Resource<T>, response: Promise<T>): Promise<T> {
@@ -118,11 +118,11 @@ export function createOwnWrites(): OwnWrites {
  * only has to be absent from its cache.
  */
 export function caughtUpIn(clock: Clock, informers: readonly Informer[], timeoutMs: number): CaughtUp {
-  const watched = Map.groupBy(new Set(informers), ({ resource }) => `${resource.group}/${resource.plural}`);
+  const watched = Map.groupBy(new Set(informers), ({ resource }) => resourceName(resource));
   const departures = new Map([...new Set(informers)].map((informer) => [informer, watchDepartures(clock, informer)]));
   return async (write) => {
     const { resource, key } = write;
-    const waits = (watched.get(`${resource.group}/${resource.plural}`) ?? []).map((informer) => {
+    const waits = (watched.get(resourceName(resource)) ?? []).map((informer) => {
       const departed = departures.get(informer);
       if ('deletedUid' in write) return departed?.(key, write.deletedUid, timeoutMs);
       if (informer.selects(key, write.labels)) return informer.caughtUp(key, write.resourceVersion, timeoutMs);
@@ -136,29 +136,11 @@ export function caughtUpIn(clock: Clock, informers: readonly Informer[], timeout
 type Departed = (key: ObjectKey, uid: string, timeoutMs: number) => Promise<boolean>;
 
 function watchDepartures(clock: Clock, informer: Informer): Departed {
-  const waiting = new Set<{
-    readonly key: ObjectKey;
-    readonly uid: string;
-    readonly settle: (seen: boolean) => void;
-  }>();
-  const has = (key: ObjectKey, uid: string): boolean => {
+  const waiters = createWaiters(clock);
+  informer.subscribe(waiters.check);
+  const hasDeparted = (key: ObjectKey, uid: string): boolean => {
     const metadata = informer.get(key)?.metadata;
-    return metadata?.uid === uid && metadata.deletionTimestamp === undefined;
+    return metadata?.uid !== uid || metadata.deletionTimestamp !== undefined;
   };
-  informer.subscribe(() => {
-    for (const { key, uid, settle } of waiting) if (!has(key, uid)) settle(true);
-  });
-  return (key, uid, timeoutMs) => {
-    if (!has(key, uid)) return Promise.resolve(true);
-    return new Promise((resolve) => {
-      const settle = (seen: boolean): void => {
-        waiting.delete(entry);
-        cancel();
-        resolve(seen);
-      };
-      const entry = { key, uid, settle };
-      const cancel = clock.setTimer(timeoutMs, () => settle(false));
-      waiting.add(entry);
-    });
-  };
+  return (key, uid, timeoutMs) => waiters.wait(() => hasDeparted(key, uid), timeoutMs);
 }
