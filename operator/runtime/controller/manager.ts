@@ -5,20 +5,20 @@ import { type Clock, every, type Random, systemClock } from '../clock.ts';
 import { fenced } from '../election/fence.ts';
 import { LeaderElection, type LeaderElectionOptions, type OnElected } from '../election/leader.ts';
 import { Deposed, type Leadership, unopposed } from '../election/leadership.ts';
-import { type PendingWrites, trackPendingWrites } from '../election/pending-writes.ts';
+import { trackPendingWrites } from '../election/pending-writes.ts';
 import { EventRecorder } from '../events/recorder.ts';
 import type { KubeClient } from '../kube/client.ts';
 import type { Cluster } from '../kube/cluster.ts';
-import { deadlineSignal, unlessAborted } from '../kube/deadline.ts';
-import { type KubeObject, keyOf, keyText, type ObjectKey } from '../kube/object.ts';
+import { withTimeout } from '../kube/deadline.ts';
+import { keyOf, keyText, type ObjectKey } from '../kube/object.ts';
 import { createQueueExporter } from '../queue/metrics.ts';
-import { createQueue, type Queue } from '../queue/queue.ts';
+import { createQueue } from '../queue/queue.ts';
 import type { Logger } from '../telemetry/log.ts';
 import { createMetrics } from '../telemetry/metrics.ts';
 import type { Controller, Source } from './builder.ts';
 import { serveHealth } from './health-server.ts';
 import { controllerMetrics } from './metrics.ts';
-import { caughtUpIn, createOwnWrites, type OwnWrites } from './own-writes.ts';
+import { caughtUpIn, createOwnWrites } from './own-writes.ts';
 import { isQuarantined, rejectingQuarantined } from './quarantine.ts';
 import { runWorkers } from './reconciler.ts';
 import { FOREIGN_STATUS, type ReconcilerParts } from './reconciliation.ts';
@@ -115,8 +115,11 @@ export async function runManager(options: ManagerOptions, signal: AbortSignal): 
       await Promise.all(running.map(({ controller, parts }) => runWorkers(controller, parts, leadership, leadSignal)));
       if (!signal.aborted) return;
       // Write the pending Events before the Lease is released, because this process may no longer write afterward.
-      await flush(events, clock);
-      await settle(writes, clock, log);
+      await withTimeout(clock, { timeoutMs: FLUSH_MS, what: 'events' }, (late) => events.flush(late)).catch(() => {});
+      const settling = { timeoutMs: SETTLE_MS, what: 'the responses to pending writes' };
+      await withTimeout(clock, settling, writes.settled).catch((error: unknown) => {
+        log.warn({ err: error }, 'stopping although the API server may still commit a write of this process');
+      });
     });
   } catch (error) {
     if (!signal.aborted) throw error;
@@ -139,22 +142,15 @@ function assemble(
 ): { informers: Informers; events: EventRecorder; running: Running[]; primaries: CacheReader } {
   const { cluster, controllers, log, registry, random = Math.random, streamedLists = false, namespaces } = options;
   const informers = createInformers({ cluster, clock, random, log, registry, streamedLists });
-  const { reportingController, identity: reportingInstance } = options;
+  const reporter = { reportingController: options.reportingController, reportingInstance: options.identity };
   // A Kubernetes Event describes something that already happened, so it may be written in any later leadership term of
   // this process, as well as in the term that recorded it.
   const assertMayWrite = (): void => {
     if (term.now === undefined) throw new Deposed('write not sent: this process is not the leader');
     term.now.assertMayWrite();
   };
-  const recording = fenced(client, { assertMayWrite });
-  const events = new EventRecorder({
-    client: recording,
-    clock,
-    log,
-    reportingController,
-    reportingInstance,
-    registry,
-  });
+  const events = new EventRecorder({ ...reporter, client: fenced(client, { assertMayWrite }), clock, log, registry });
+  const event = events.record.bind(events);
   const exporter = createQueueExporter(registry, clock);
   const metrics = createMetrics(controllerMetrics, registry);
   const where = namespaces === undefined ? {} : { namespaces };
@@ -170,21 +166,11 @@ function assemble(
     const queue = createQueue<ObjectKey>({ clock, random, text: keyText, observer: exporter.observer(name) });
     exporter.expose(name, queue);
     const ownWrites = createOwnWrites();
-    feedQueue({ queue, controller, informerOf, ownWrites });
-    const traced = options.tracing === undefined ? {} : { tracing: options.tracing };
     const cache = informers.reader(sources.map(informerOf));
-    const shared = {
-      clock,
-      client,
-      cache,
-      event: events.record.bind(events),
-      log,
-      metrics,
-      caughtUp,
-      ...traced,
-    };
+    const shared = { clock, client, cache, event, log, metrics, caughtUp, tracing: options.tracing };
     const guarded = { ...controller, reconcile: rejectingQuarantined(controller) };
     const assembled = { controller: guarded, parts: { ...shared, queue, ownWrites } };
+    feedQueue(assembled, informerOf);
     // Reconciles can read whether the API server serves a resource. No watch event signals a change in that, so requeue
     // every primary resource when it changes.
     for (const source of sources)
@@ -198,23 +184,6 @@ function assemble(
   return { informers, events, running, primaries };
 }
 
-async function flush(events: EventRecorder, clock: Clock): Promise<void> {
-  const { signal, dispose } = deadlineSignal(clock, { signal: undefined, timeoutMs: FLUSH_MS, what: 'events' });
-  await events.flush(signal).finally(dispose);
-}
-
-async function settle(writes: PendingWrites, clock: Clock, log: Logger): Promise<void> {
-  const what = 'the responses to pending writes';
-  const { signal, dispose } = deadlineSignal(clock, { signal: undefined, timeoutMs: SETTLE_MS, what });
-  try {
-    await unlessAborted(writes.settled(), signal);
-  } catch (error) {
-    log.warn({ err: error }, 'stopping although the API server may still commit a write of this process');
-  } finally {
-    dispose();
-  }
-}
-
 async function elect(
   { cluster, log, registry, identity, leaderElection, random = Math.random }: ManagerOptions,
   clock: Clock,
@@ -223,46 +192,26 @@ async function elect(
 ): Promise<void> {
   if (leaderElection === undefined) return lead(unopposed, signal);
   const { durations, ...lease } = leaderElection;
-  const election = new LeaderElection({
-    client: cluster.client,
-    clock,
-    random,
-    log,
-    lease,
-    identity,
-    registry,
-    ...(durations === undefined ? {} : { durations }),
-  });
-  await election.run(signal, lead);
-}
-
-/** Reports whether a status-only change of `primary` was definitely made by another writer. */
-function isForeign(ownWrites: OwnWrites, primary: KubeObject): boolean {
-  return ownWrites.isForeignStatus(keyText(keyOf(primary)), primary.metadata.resourceVersion ?? '');
-}
-
-interface Feed {
-  readonly queue: Queue<ObjectKey>;
-  readonly controller: Controller;
-  readonly informerOf: (source: Source) => Informer;
-  readonly ownWrites: OwnWrites;
+  const { client } = cluster;
+  await new LeaderElection({ client, clock, random, log, lease, identity, registry, durations }).run(signal, lead);
 }
 
 /** Enqueues the keys for every change that passes the predicates of the controller's sources. */
-function feedQueue({ queue, controller, informerOf, ownWrites }: Feed): void {
+function feedQueue({ controller, parts }: Running, informerOf: (source: Source) => Informer): void {
+  const { queue, ownWrites } = parts;
   for (const source of controller.sources) {
     const { resource, predicate, mapTo, foreignPasses } = source;
     informerOf(source).subscribe((change) => {
+      const { metadata } = change.object;
       const previous = change.type === 'deleted' ? undefined : change.previous;
       const isPassed = change.type === 'deleted' || isQuarantined(change.object) || isQuarantined(previous);
       if (!isPassed && !predicate(change.object, previous)) {
-        if (foreignPasses && isForeign(ownWrites, change.object)) {
-          queue.add(keyOf(change.object), 'owner', FOREIGN_STATUS);
-        }
+        const key = keyOf(change.object);
+        if (foreignPasses && ownWrites.isForeignStatus(keyText(key), metadata.resourceVersion ?? ''))
+          queue.add(key, 'owner', FOREIGN_STATUS);
         return;
       }
       const priority = change.type !== 'deleted' && change.initial ? 'resync' : source.priority;
-      const { metadata } = change.object;
       const reason = `${change.type} ${resource.kind} ${metadata.name}`;
       // Map both the new and the old object, so that the previous owner of a child is reconciled as well as the new
       // one.

@@ -4,7 +4,7 @@ import { type Clock, pause } from '../clock.ts';
 import type { Leadership } from '../election/leadership.ts';
 import type { EventInput } from '../events/event.ts';
 import { isConflict, KubeApiError, type KubeClient } from '../kube/client.ts';
-import { unlessAborted } from '../kube/deadline.ts';
+import { unlessAborted, withTimeout } from '../kube/deadline.ts';
 import { type KubeObject, keyText, type ObjectKey } from '../kube/object.ts';
 import type { Queue, QueueItem } from '../queue/queue.ts';
 import type { Logger } from '../telemetry/log.ts';
@@ -47,7 +47,7 @@ export interface ReconcilerParts {
   readonly event: (object: KubeObject, event: EventInput) => void;
   readonly log: Logger;
   readonly metrics: Metrics<typeof controllerMetrics>;
-  readonly tracing?: Tracing;
+  readonly tracing?: Tracing | undefined;
 }
 
 /** The dependencies that are scoped to one leadership term. Each term creates its own. */
@@ -102,7 +102,8 @@ export class Reconciliation {
         this.span.end('stale');
       }
     } catch (error) {
-      if (signal.aborted) await endWithin(clock, WIND_DOWN_MS, this.running);
+      const windingDown = { timeoutMs: WIND_DOWN_MS, what: 'the aborted reconcile' };
+      if (signal.aborted) await withTimeout(clock, windingDown, () => this.running).catch(() => {});
       this.fail(error);
     } finally {
       metrics.active.dec(this.labels);
@@ -230,18 +231,6 @@ function isBug(error: unknown): boolean {
 
 class DeadlineExceeded extends Error {
   override readonly name = 'DeadlineExceeded';
-}
-
-/** Waits until `work` resolves or rejects, for at most `ms` milliseconds. */
-function endWithin(clock: Clock, ms: number, work: Promise<unknown>): Promise<void> {
-  return new Promise((resolve) => {
-    const cancel = clock.setTimer(ms, resolve);
-    const end = (): void => {
-      cancel();
-      resolve();
-    };
-    work.then(end, end);
-  });
 }
 
 /**

@@ -32,7 +32,7 @@ export interface LeaderElectionOptions {
    * This candidate's identity. It must be unique among all candidates that may be running. The pod name is sufficient.
    */
   readonly identity: string;
-  readonly durations?: LeaseDurations;
+  readonly durations?: LeaseDurations | undefined;
   /** Registry for the `leader_election_*` metrics. */
   readonly registry?: Registry;
 }

@@ -72,8 +72,10 @@ export class EventRecorder {
     else this.begin(id, object, input, now);
   }
 
-  /** Resolves when `signal` aborts, even if an earlier write is still waiting for its response. */
-  /** Writes all pending events immediately. Resolves when they are written or when `signal` aborts. */
+  /**
+   * Writes all pending events immediately. Resolves when they are written, or when `signal` aborts, even if an earlier
+   * write is still waiting for its response.
+   */
   flush(signal: AbortSignal): Promise<void> {
     const written = this.write(() => true, signal);
     return unlessAborted(written, signal).catch(() => {});

@@ -29,6 +29,16 @@ export function unlessAborted<T>(promise: Promise<T>, signal: AbortSignal): Prom
   });
 }
 
+/** Returns the result of `work`, or aborts its signal and rejects after `timeoutMs`. `what` names it in the error. */
+export function withTimeout<T>(
+  clock: Clock,
+  limit: { readonly timeoutMs: number; readonly what: string },
+  work: (signal: AbortSignal) => Promise<T>,
+): Promise<T> {
+  const { signal, dispose } = deadlineSignal(clock, { ...limit, signal: undefined });
+  return unlessAborted(work(signal), signal).finally(dispose);
+}
+
 export function asError(reason: unknown): Error {
   return reason instanceof Error ? reason : new Error(String(reason));
 }
