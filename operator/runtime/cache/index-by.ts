@@ -21,8 +21,7 @@ export function createIndex<T extends KubeObject>(valuesOf: IndexFunction<T>): I
   const groups = new Map<string, Group<T>>();
 
   const put = (value: string, entry: Entry<T>): void => {
-    const group = groups.getOrInsertComputed(value, () => createGroup());
-    group.add(entry);
+    groups.getOrInsertComputed(value, createGroup).add(entry);
   };
 
   const take = (value: string, entry: Entry<T>): void => {

@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { microTime } from '../kube/micro-time.ts';
 import type { KubeObject } from '../kube/object.ts';
 import type { Event } from '../kube/resources.ts';
@@ -32,7 +32,7 @@ export function newEvent(
 ): Event {
   const { name, namespace, uid, resourceVersion } = object.metadata;
   const { apiVersion, kind } = object;
-  const digest = createHash('sha256').update(unique).digest('hex').slice(0, 16);
+  const digest = hash('sha256', unique).slice(0, 16);
   return {
     apiVersion: 'events.k8s.io/v1',
     kind: 'Event',
@@ -52,11 +52,5 @@ export function newEvent(
  * Truncates `text` to `bytes` bytes of UTF-8, the unit of the API server's limit. A partial last character is dropped.
  */
 function atMost(text: string, bytes: number): string {
-  const encoded = Buffer.from(text);
-  return encoded.length <= bytes
-    ? text
-    : encoded
-        .subarray(0, bytes)
-        .toString()
-        .replace(/\uFFFD+$/, '');
+  return text.slice(0, new TextEncoder().encodeInto(text, new Uint8Array(bytes)).read);
 }

@@ -38,8 +38,14 @@ export function connectCluster(credentials: Credentials, options: ConnectOptions
   const gated = createGatedConnection(clock, credentials);
   const observer = registry === undefined ? undefined : observeRequests(registry, new URL(credentials.server).host);
   const transport = createTransport({
-    ...{ clock, random, credentials, connection, gated, userAgent, observer },
-    ...(maxInFlight === undefined ? {} : { maxInFlight }),
+    clock,
+    random,
+    credentials,
+    connection,
+    gated,
+    userAgent,
+    observer,
+    maxInFlight,
   });
   return { client: createClient(transport), transport, close: () => transport.close() };
 }

@@ -13,15 +13,15 @@ export interface TransportRequest {
   readonly body?: unknown;
   readonly contentType?: string;
   readonly accept?: string;
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
   /** Deadline of the whole call in milliseconds, retries included. */
   readonly timeoutMs: number;
   /** If false, the request is never retried, not even after a 429. Default true. */
   readonly retry?: boolean;
   /** Called right before each attempt is sent. If it throws, the call fails with that error. */
-  readonly beforeSend?: () => void;
+  readonly beforeSend?: (() => void) | undefined;
   /** Puts the request ahead of queued requests. */
-  readonly urgent?: boolean;
+  readonly urgent?: boolean | undefined;
 }
 
 /** A complete response with any status code. */
@@ -50,12 +50,6 @@ export function readHead(stream: ClientHttp2Stream, deadline: CallDeadline): Pro
     stream.once('error', (error) => reject(streamError(stream, deadline, error)));
     stream.once('close', () => reject(streamError(stream, deadline)));
   });
-}
-
-export async function readText(stream: ClientHttp2Stream): Promise<string> {
-  const chunks: Buffer[] = [];
-  for await (const chunk of stream) chunks.push(chunk as Buffer);
-  return textOf(chunks);
 }
 
 /** Reads a complete response. Destroys the stream if the deadline expires first. */

@@ -1,4 +1,4 @@
-import { connect as connectTcp, type Socket } from 'node:net';
+import { connect as connectTcp, isIP, type Socket } from 'node:net';
 import { Duplex } from 'node:stream';
 import { connect as connectTls } from 'node:tls';
 import type { Clock } from '../clock.ts';
@@ -86,8 +86,9 @@ function connect({ clock, server, tls, timeoutMs }: GatedTarget): Promise<Socket
   return new Promise((resolve, reject) => {
     const isSecure = protocol === 'https:';
     const to = { host, port: Number(port || (isSecure ? 443 : 80)), noDelay: true };
+    // IP addresses are not sent as SNI.
     const socket = isSecure
-      ? connectTls({ servername: isName(host) ? host : '', ...tls, ...to, ALPNProtocols: ['h2'] })
+      ? connectTls({ servername: isIP(host) === 0 ? host : '', ...tls, ...to, ALPNProtocols: ['h2'] })
       : connectTcp(to);
     const cancel = clock.setTimer(timeoutMs, () => {
       socket.destroy(new Error(`connection to ${server} timed out after ${timeoutMs / 1000} s`));
@@ -103,9 +104,4 @@ function connect({ clock, server, tls, timeoutMs }: GatedTarget): Promise<Socket
       resolve(socket);
     });
   });
-}
-
-/** Reports whether `host` is a hostname. IP addresses are not sent as SNI. */
-function isName(host: string): boolean {
-  return !/^[\d.]+$|:/.test(host);
 }

@@ -1,6 +1,6 @@
 import { type CallOptions, KubeApiError, type KubeClient } from './client.ts';
 import type { TransportRequest } from './exchange.ts';
-import { apiVersionOf, type KubeObject, keyOf, type ObjectKey, type Resource } from './object.ts';
+import { apiVersionOf, type KubeObject, keyOf, type Resource } from './object.ts';
 import { collectionPath, objectPath } from './paths.ts';
 import { Pod } from './resources.ts';
 import type { Transport } from './transport.ts';
@@ -29,23 +29,20 @@ interface ListPage<T> {
 
 /** Creates the typed client on top of a transport. */
 export function createClient(transport: Transport): KubeClient {
-  const call = (
-    options: CallOptions | undefined,
+  /** The response is assumed to have the type that the API specifies for the request. */
+  function call<T>(
+    { signal, beforeSend, urgent, timeoutMs }: CallOptions = {},
     request: Omit<TransportRequest, 'signal' | 'timeoutMs'>,
-    timeoutMs = request.method === 'GET' ? GET_MS : WRITE_MS,
-  ): Promise<unknown> =>
-    transport.request({
-      ...request,
-      timeoutMs: options?.timeoutMs ?? timeoutMs,
-      ...(options?.signal === undefined ? {} : { signal: options.signal }),
-      ...(options?.beforeSend === undefined ? {} : { beforeSend: options.beforeSend }),
-      ...(options?.urgent === undefined ? {} : { urgent: options.urgent }),
-    });
+    defaultMs = request.method === 'GET' ? GET_MS : WRITE_MS,
+  ): Promise<T> {
+    const options = { signal, beforeSend, urgent, timeoutMs: timeoutMs ?? defaultMs };
+    return transport.request({ ...request, ...options }) as Promise<T>;
+  }
 
   return {
-    async get<T extends KubeObject>(resource: Resource<T>, key: ObjectKey, options?: CallOptions) {
+    async get(resource, key, options) {
       try {
-        return (await call(options, { method: 'GET', path: objectPath(resource, key) })) as T;
+        return await call(options, { method: 'GET', path: objectPath(resource, key) });
       } catch (error) {
         if (error instanceof KubeApiError && error.status === 404 && error.reason === 'NotFound') return undefined;
         throw error;
@@ -53,10 +50,10 @@ export function createClient(transport: Transport): KubeClient {
     },
     async list<T extends KubeObject>(resource: Resource<T>, options: Parameters<KubeClient['list']>[1] = {}) {
       const { namespace, labelSelector, fieldSelector } = options;
-      const page = async (next: string | undefined) => {
+      const page = (next: string | undefined) => {
         const query = { limit: PAGE_SIZE, continue: next, labelSelector, fieldSelector };
         const path = collectionPath(resource, namespace, query);
-        return (await call(options, { method: 'GET', path }, LIST_MS)) as ListPage<T>;
+        return call<ListPage<T>>(options, { method: 'GET', path }, LIST_MS);
       };
       const items: T[] = [];
       for (let next: string | undefined; ;) {
@@ -67,9 +64,9 @@ export function createClient(transport: Transport): KubeClient {
         if (!next) return { items, resourceVersion: metadata.resourceVersion ?? '' };
       }
     },
-    async create<T extends KubeObject>(resource: Resource<T>, object: T, options?: CallOptions) {
+    async create(resource, object, options) {
       const path = collectionPath(resource, resource.namespaced ? object.metadata.namespace : undefined);
-      return (await call(options, { method: 'POST', path, body: object })) as T;
+      return await call(options, { method: 'POST', path, body: object });
     },
     async replace(resource, object, options) {
       if (object.metadata.resourceVersion === undefined) {
@@ -78,25 +75,16 @@ export function createClient(transport: Transport): KubeClient {
         );
       }
       const path = objectPath(resource, keyOf(object), options?.subresource);
-      return (await call(options, { method: 'PUT', path, body: object })) as typeof object;
+      return await call(options, { method: 'PUT', path, body: object });
     },
-    async apply<T extends KubeObject>(
-      resource: Resource<T>,
-      object: KubeObject,
-      options: Parameters<KubeClient['apply']>[2],
-    ) {
+    async apply(resource, object, options) {
       const { fieldManager, force = true, subresource } = options;
       const path = objectPath(resource, keyOf(object), subresource, { fieldManager, force });
-      return (await call(options, { method: 'PATCH', path, body: object, contentType: APPLY })) as T;
+      return await call(options, { method: 'PATCH', path, body: object, contentType: APPLY });
     },
-    async mergePatch<T extends KubeObject>(
-      resource: Resource<T>,
-      key: ObjectKey,
-      patch: object,
-      options?: Parameters<KubeClient['mergePatch']>[3],
-    ) {
+    async mergePatch(resource, key, patch, options) {
       const path = objectPath(resource, key, options?.subresource);
-      return (await call(options, { method: 'PATCH', path, body: patch, contentType: MERGE_PATCH })) as T;
+      return await call(options, { method: 'PATCH', path, body: patch, contentType: MERGE_PATCH });
     },
     async delete(resource, key, options) {
       const { preconditions, gracePeriodSeconds, propagationPolicy = 'Background' } = options;
@@ -114,6 +102,6 @@ export function createClient(transport: Transport): KubeClient {
       // Do not retry an eviction: its 429 comes from a PodDisruptionBudget, not from an overloaded server.
       await call(options, { method: 'POST', path: objectPath(Pod, key, 'eviction'), body, retry: false });
     },
-    raw: (method, path, body, options) => call(options, { method, path, ...(body === undefined ? {} : { body }) }),
+    raw: (method, path, body, options) => call(options, { method, path, body }),
   };
 }

@@ -1,8 +1,9 @@
 import type { ClientHttp2Stream } from 'node:http2';
+import { text } from 'node:stream/consumers';
 import type { Clock, Random } from '../clock.ts';
 import { apiError } from './api-error.ts';
 import { type CallDeadline, createCallDeadline } from './call-deadline.ts';
-import { type ApiResponse, readHead, readResponse, readText, type TransportRequest } from './exchange.ts';
+import { type ApiResponse, readHead, readResponse, type TransportRequest } from './exchange.ts';
 import type { RequestObserver } from './request-metrics.ts';
 import { type RetryPolicy, retryDelayMs } from './retry.ts';
 import { type SenderOptions, SendVetoed, send } from './send.ts';
@@ -29,7 +30,7 @@ export interface TransportOptions extends SenderOptions {
   readonly observer?: RequestObserver | undefined;
   readonly retry?: RetryPolicy;
   /** Maximum number of concurrent requests, excluding watches. Further requests are queued in order. Default 64. */
-  readonly maxInFlight?: number;
+  readonly maxInFlight?: number | undefined;
 }
 
 /** API server throughput peaks at a few dozen concurrent requests. More requests would only queue on the server. */
@@ -55,7 +56,7 @@ export function createTransport(options: TransportOptions): Transport {
       deadline.whenOver((reason) => void opened?.destroy(reason));
       const { status, retryAfterSeconds } = await readHead(opened, deadline);
       if (status === 401) credentials.renew?.();
-      if (status >= 400) throw apiError({ status, retryAfterSeconds, text: await readText(opened) });
+      if (status >= 400) throw apiError({ status, retryAfterSeconds, text: await text(opened) });
       for await (const chunk of opened) yield chunk as Buffer;
       if (deadline.over !== undefined) throw deadline.over;
     } catch (error) {

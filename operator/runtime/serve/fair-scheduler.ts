@@ -62,9 +62,7 @@ export class FairScheduler {
   }
 
   wait(request: QueuedRequest): void {
-    const waiting = this.waiting.get(request.address);
-    if (waiting === undefined) this.waiting.set(request.address, [request]);
-    else waiting.push(request);
+    this.waiting.getOrInsert(request.address, []).push(request);
   }
 
   /** Records that a connection was accepted. */

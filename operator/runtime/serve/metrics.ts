@@ -48,8 +48,7 @@ const known = new WeakMap<Registry, Metrics<typeof serveMetrics>>();
 
 /** Returns the `serveMetrics` of `registry`, registering them on first use. All ports of a process share them. */
 export function serveMetricsOf(registry: Registry): Metrics<typeof serveMetrics> {
-  const metrics = known.getOrInsertComputed(registry, () => createMetrics(serveMetrics, registry));
-  return metrics;
+  return known.getOrInsertComputed(registry, () => createMetrics(serveMetrics, registry));
 }
 
 /**
