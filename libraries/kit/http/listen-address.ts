@@ -38,12 +38,8 @@ export async function listen(server: Server, port: number, host: string): Promis
  * are skipped.
  */
 export async function checkPorts(host: string, ports: readonly (number | undefined)[]): Promise<void> {
-  const probes: Server[] = [];
-  try {
-    for (const port of ports) if (port !== undefined) probes.push(await listenOn(host, port));
-  } finally {
-    await Promise.all(probes.map(closed));
-  }
+  await using probes = new AsyncDisposableStack();
+  for (const port of ports) if (port !== undefined) probes.use(await listenOn(host, port));
 }
 
 async function listenOn(host: string, port: number): Promise<Server> {

@@ -1,6 +1,6 @@
 import type { Render } from '@sluice/runtime/serve';
 import type { FastifyRequest } from 'fastify';
-import { CodedError, type ErrorDefinition } from '../coded-error.ts';
+import { CodedError } from '../coded-error.ts';
 import { serviceErrors } from '../errors.ts';
 
 /** An RFC 9457 problem document. `type` is a URN, because the codes are identifiers and need no web page. */
@@ -43,7 +43,8 @@ export function codedErrorOf(error: unknown): CodedError {
     }
     if (typeof statusCode === 'number' && statusCode >= 400 && statusCode < 500) {
       if (statusCode === 415) return notJsonError(error);
-      return new CodedError({ ...definitionFor(statusCode), status: statusCode }, shorten(message), { cause: error });
+      const definition = statusCode === 413 ? serviceErrors.bodyTooLarge : serviceErrors.invalidRequest;
+      return new CodedError({ ...definition, status: statusCode }, shorten(message), { cause: error });
     }
   }
   const sentence = 'An internal error occurred while processing the request. See the service logs for the cause.';
@@ -76,9 +77,4 @@ export const renderProblem: Render = ({ sentence, ...definition }) => ({
 /** Truncates a message, because fastify's messages echo paths of any length. */
 function shorten(sentence: string): string {
   return sentence.length > 300 ? `${sentence.slice(0, 299)}…` : sentence;
-}
-
-function definitionFor(status: number): ErrorDefinition {
-  if (status === 413) return serviceErrors.bodyTooLarge;
-  return serviceErrors.invalidRequest;
 }

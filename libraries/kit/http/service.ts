@@ -211,10 +211,7 @@ type RouteConfig = FastifyRequest['routeOptions']['config'];
 /** Memoizes `of`. The cache is unbounded, so there must be few keys. */
 function memoized<K, V>(of: (key: K) => V): (key: K) => V {
   const known = new Map<K, V>();
-  return (key) => {
-    const found = known.getOrInsertComputed(key, () => of(key));
-    return found;
-  };
+  return (key) => known.getOrInsertComputed(key, of);
 }
 
 function authenticate(app: FastifyInstance, { auth, hosts, admitsWithoutToken }: ServiceOptions): void {

@@ -137,8 +137,7 @@ export class PeerAgent extends Agent {
 
   private backlogOf(peer: ClientRequestArgs): Backlog {
     const name = this.getName(peer);
-    const backlog = this.backlogs.getOrInsertComputed(name, () => ({ handshakes: 0, noops: 0, requests: new Map() }));
-    return backlog;
+    return this.backlogs.getOrInsertComputed(name, () => ({ handshakes: 0, noops: 0, requests: new Map() }));
   }
 
   override createConnection(

@@ -13,6 +13,5 @@ const times = new WeakMap<IncomingMessage, number>();
  */
 export function receivedTimeOf(request: IncomingMessage, clock: Clock): number {
   const reported = isFromPeer(request) ? Number(request.headers[RECEIVED_HEADER]) : Number.NaN;
-  const time = times.getOrInsertComputed(request, () => (Number.isFinite(reported) ? reported : clock.now()));
-  return time;
+  return times.getOrInsertComputed(request, () => (Number.isFinite(reported) ? reported : clock.now()));
 }
