@@ -18,7 +18,7 @@ export const strategies = {
   },
   'blue-green': { type: 'BlueGreen' },
 } as const;
-export type StrategyName = keyof typeof strategies;
+type StrategyName = keyof typeof strategies;
 
 export interface ReleaseRequest extends Request {
   /** The rollout strategy. Defaults to the one in each manifest. */
