@@ -30,13 +30,17 @@ export interface LocalPods {
   stop(): Promise<void>;
 }
 
+/** Keeps a deleted pod until its workload has stopped. The API server would remove a pod without a node at once. */
+const RUNNING = 'sluice.dev/test-kubelet';
+
 /** Stands in for the kubelet in one namespace: runs the workload of each pod on this machine, and marks the pod ready. */
 export function runPodsLocally(client: KubeClient, namespace: string, run: PodRunner): LocalPods {
   const folder = mkdtempSync(join(tmpdir(), 'sluice-pods-'));
-  const running = new Map<string, { readonly uid: string | undefined; readonly started: Promise<LocalPod> }>();
+  const running = new Map<string, { readonly pod: Pod; readonly started: Promise<LocalPod> }>();
   let isStopping = false;
 
   async function start(pod: Pod): Promise<LocalPod> {
+    await client.mergePatch(Pod, keyOf(pod), { metadata: { finalizers: [RUNNING] } });
     const name = pod.spec?.volumes?.find(({ configMap }) => configMap)?.configMap?.name ?? '';
     const configFile = join(folder, `${pod.metadata.uid}.json`);
     writeFileSync(configFile, Object.values((await client.get(ConfigMap, { namespace, name }))?.data ?? {}).join(''));
@@ -48,13 +52,17 @@ export function runPodsLocally(client: KubeClient, namespace: string, run: PodRu
   }
 
   async function sync(pods: readonly Pod[]): Promise<void> {
-    const deleted = [...running].filter(([, { uid }]) => !pods.some(({ metadata }) => metadata.uid === uid));
-    await Promise.all(deleted.map(async ([, { started }]) => (await started).stop()));
-    for (const [name] of deleted) running.delete(name);
-    for (const pod of pods) {
-      const { name, uid } = pod.metadata;
-      if (!running.has(name)) running.set(name, { uid, started: start(pod) });
-    }
+    const wanted = pods.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
+    const isWanted = (pod: Pod): boolean => wanted.some(({ metadata }) => metadata.uid === pod.metadata.uid);
+    const deleted = [...running.values()].filter(({ pod }) => !isWanted(pod));
+    await Promise.all(deleted.map(({ pod, started }) => stop(pod, started)));
+    for (const pod of wanted) running.getOrInsertComputed(pod.metadata.name, () => ({ pod, started: start(pod) }));
+  }
+
+  async function stop(pod: Pod, started: Promise<LocalPod>): Promise<void> {
+    await (await started).stop();
+    running.delete(pod.metadata.name);
+    await client.mergePatch(Pod, keyOf(pod), { metadata: { finalizers: null } });
   }
 
   const loop = (async () => {
