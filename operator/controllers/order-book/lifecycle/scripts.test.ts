@@ -54,6 +54,15 @@ const scripts = [
       ['primary', 'restore to a new book of the same name', 0.2, 2],
     ],
   },
+  {
+    name: 'a standby whose spec is edited while its StatefulSet is recreated keeps its own claim',
+    setup: { replicas: 3, storageClass: 'rounding', sharesNamespace: false, hasBalances: true },
+    steps: [
+      ['standby', 'create the standby', 0.16, 2],
+      ['standby', 'mistype the size', 0.11, 2],
+      ['standby', 'change the storage class', 0.67, 1],
+    ],
+  },
 ] as const;
 
 test.for(scripts)('$name', { timeout: 120_000 }, async ({ setup, steps }) => {

@@ -8,8 +8,10 @@ export function bootstrapRejection(observed: Effective): Rejection | undefined {
   return volumeInUse(observed) ?? noTarget(observed);
 }
 
-function volumeInUse({ book: { metadata, restoreFrom }, statefulSet, claims }: Effective): Rejection | undefined {
-  if (statefulSet !== undefined) return undefined;
+function volumeInUse({ book, statefulSet, lease, claims }: Effective): Rejection | undefined {
+  const { metadata, restoreFrom } = book;
+  // The Lease shows that this OrderBook has started, also while its StatefulSet is being recreated.
+  if (statefulSet !== undefined || lease !== undefined) return undefined;
   // The init container verifies that a volume which was waiting for its data is still empty.
   if (claims.every((claim) => claimRecords.read(claim).awaitedHistory !== undefined)) return undefined;
   const names = claims.map((claim) => claim.metadata.name).join(', ');
