@@ -94,12 +94,15 @@ async function retireUnrelated(user: User): Promise<boolean> {
   return user.remove(pair[0], { withVolumes: true });
 }
 
+/** Whether the status of the third site says that its promotion cannot be withdrawn. */
+function isSparePromoting({ spare }: World): boolean {
+  return spare?.condition('Ready')?.message.includes('The primary is fenced') === true;
+}
+
 /** The user keeps the third site only as a healthy standby. Resolves to whether its order book was deleted. */
 async function retireSpare(user: User): Promise<boolean> {
   const { spare, record } = user.world;
-  if (spare?.book === undefined || isStandby(spare)) return false;
-  // The status says that its promotion cannot be withdrawn.
-  if (spare.condition('Ready')?.message.includes('The primary is fenced')) return false;
+  if (spare?.book === undefined || isStandby(spare) || isSparePromoting(user.world)) return false;
   record.note(`the user deletes the order book at ${spare.name}`);
   return user.remove(spare, { withVolumes: true });
 }
@@ -110,6 +113,8 @@ async function recover(user: User): Promise<void> {
   let actedMs = clock.monotonic();
   for (let remedies = 0; record.failure === undefined;) {
     await untilSteady(world, READ_AFTER_S);
+    // The remedies of the other sites assume that no successor is about to start.
+    if (isSparePromoting(world) && (await world.until(() => !isSparePromoting(world), 150))) continue;
     if (await retireSpare(user)) continue;
     if (isSettled(world)) {
       if (await staysSettled(world)) return;

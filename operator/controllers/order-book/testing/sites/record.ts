@@ -200,7 +200,8 @@ export class ClientRecord {
     if (lastStore === undefined && this.now - lackedTargetAt <= PROPAGATION_MS)
       return lineages.evidenceOfData(site, undefined);
     const evidence = lineages.evidenceOfData(site, objectStoreUrl(site.book?.spec.backup?.target));
-    return lastStore === undefined || lineages.evidenceOfData(site, lastStore) !== undefined ? evidence : undefined;
+    const checked = lastStore ?? site.kubelet.backup?.store.description;
+    return checked === undefined || lineages.evidenceOfData(site, checked) !== undefined ? evidence : undefined;
   }
 
   private startedEmpty(site: Site): Lineage {

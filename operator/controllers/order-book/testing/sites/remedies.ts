@@ -237,8 +237,7 @@ async function resumeWithoutStandby(user: User, site: Site): Promise<void> {
   await user.chooseHistory(site, 'new');
 }
 
-/** The user makes sure that the primary is stopped for good, so the consent excuses no second writer. */
-/** The user leaves a promotion of the third site alone, and deletes the primary first. */
+/** The user leaves a promotion of the third site alone, and deletes the primary first, so no second writer is excused. */
 async function promoteUnconfirmed(user: User, site: Site): Promise<void> {
   if (user.world.spare?.book?.status?.phase === 'Promoting') return;
   if (!(await user.remove(user.world.other(site), { withVolumes: true }))) return;
