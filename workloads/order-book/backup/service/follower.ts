@@ -5,7 +5,7 @@ import { FRAME_HEADER_BYTES } from '../../log/journal/frame.ts';
 import { Fingerprints, fingerprint, parseFingerprints } from '../../log/replicated/fingerprint.ts';
 import { after, frameAt } from '../../log/replicated/position.ts';
 import { messages, type SidecarMessage } from '../../log/replicated/protocol.ts';
-import { openSnapshot } from '../../log/replicated/snapshot-content.ts';
+import { receiveSnapshot } from '../../log/replicated/snapshot-content.ts';
 import { decodeExchange } from '../../log/snapshot.ts';
 import type { Anchor, Progress } from '../archive.ts';
 import { applyWithin } from '../limit.ts';
@@ -145,8 +145,7 @@ export class Follower {
     { index, bytes }: Extract<SidecarMessage, { kind: 'restore' }>,
     incoming: AsyncGenerator<SidecarMessage>,
   ) {
-    const { position, content } = await openSnapshot(bytes, incoming, () => undefined);
-    const encoded = Buffer.concat(await Array.fromAsync(content));
+    const { position, content: encoded } = await receiveSnapshot(bytes, incoming, () => undefined);
     if (this.isRetired) return;
     const exchange = encoded.length === 0 ? new Exchange() : decodeExchange(encoded);
     const { lastSequence, commandMs } = this.progress;

@@ -1,4 +1,3 @@
-import { Readable } from 'node:stream';
 import { expect, test } from 'vitest';
 import { Exchange } from '../../exchange/exchange.ts';
 import { listing, place } from '../../exchange/testing/command-flow.ts';
@@ -12,17 +11,17 @@ function prepared() {
   return { copy, former, state: copy.prepareImport(former) };
 }
 
-test('an imported book is reused once, without its earlier listeners', async () => {
+test('an imported book is reused once, without its earlier listeners', () => {
   const { copy, former, state } = prepared();
-  await copy.restore(Readable.from([state]));
+  copy.restore(Buffer.from(state));
   expect([copy.exchange === former, former.listeners]).toEqual([true, []]);
   former.apply(place(), 1);
-  await copy.restore(Readable.from([state]));
+  copy.restore(Buffer.from(state));
   expect(copy.exchange.orders.open).toBe(1);
 });
 
-test('any other snapshot is decoded', async () => {
+test('any other snapshot is decoded', () => {
   const { copy } = prepared();
-  await copy.restore(Readable.from([encodeExchange(new Exchange())]));
+  copy.restore(Buffer.from(encodeExchange(new Exchange())));
   expect(copy.exchange.orders.open).toBe(0);
 });

@@ -25,7 +25,7 @@ import {
   type SnapshotRequest,
 } from './protocol.ts';
 import { sendSnapshot } from './send-snapshot.ts';
-import { openSnapshot } from './snapshot-content.ts';
+import { receiveSnapshot } from './snapshot-content.ts';
 
 /**
  * The replicated state machine, whose state is a function of the committed entries. Its methods are called
@@ -44,7 +44,7 @@ export interface Replica {
    */
   applied(entry: number): void;
   /** Replaces the entire state with a snapshot's content. Empty content means the initial state. */
-  restore(content: AsyncIterable<Uint8Array>): Promise<void>;
+  restore(content: Buffer): void;
   /**
    * Called when the Raft sidecar requests a snapshot. It must capture the state before it returns, because later
    * entries are applied while it passes the encoded state to `send`.
@@ -108,7 +108,8 @@ export class ReplicatedLog implements CommandLog {
   private index = 0;
   /** The sequence number of the last proposed command. */
   private proposedSequence = 0;
-  private leads = false;
+  /** Whether this member is the leader and accepts batches. */
+  isLeading = false;
   /** The ID of the member whose log the replica follows. */
   member: string | undefined;
   /** Why the last connection ended. It is kept so that retries that fail in the same way are logged only once. */
@@ -140,11 +141,6 @@ export class ReplicatedLog implements CommandLog {
     return this.position.epoch;
   }
 
-  /** Whether this member is the leader and accepts batches. */
-  get isLeading(): boolean {
-    return this.leads;
-  }
-
   /** Whether the Raft sidecar is connected and can therefore report the leader. */
   get isConnected(): boolean {
     return this.socket !== undefined;
@@ -165,18 +161,13 @@ export class ReplicatedLog implements CommandLog {
     const rejected = (error: CodedError): void => batch.rejected(error);
     if (payload.length > MAX_BATCH_BYTES)
       throw new RangeError(`a batch of ${payload.length} bytes exceeds the limit of ${MAX_BATCH_BYTES} bytes`);
-    if (!this.leads) {
+    if (!this.isLeading) {
       rejected(this.notLeaderError());
       return;
     }
     if (this.proposals.isFull) {
-      rejected(
-        new CodedError(
-          errors.overloaded,
-          'The request was rejected because too many commands are waiting to be replicated. Retry later.',
-          { retryAfterSeconds: 1 },
-        ),
-      );
+      const message = 'The request was rejected because too many commands are waiting to be replicated. Retry later.';
+      rejected(new CodedError(errors.overloaded, message));
       return;
     }
     const frame = { firstSequence: this.proposedSequence + 1, epoch: this.position.epoch, count, payload };
@@ -204,20 +195,16 @@ export class ReplicatedLog implements CommandLog {
    * Sends a request to the Raft sidecar. A `status` request resolves to the status. Rejects with the sidecar's error
    * message, or if there is no connection.
    */
-  ask(ask: AdminRequest): Promise<LogStatus | undefined> {
-    return new Promise((resolve, reject) => {
-      const { socket } = this;
-      if (socket === undefined) {
-        reject(new CodedError(errors.logUnavailable, 'This member is not connected to its Raft sidecar.'));
-        return;
-      }
-      const id = ++this.numbers;
-      this.pendingRequests.set(id, ({ error, status }) => {
-        if (error === undefined) resolve(status);
-        else reject(new CodedError(errors.logUnavailable, `${error.message} (${error.code})`));
-      });
-      socket.write(encodeAdminRequest(id, ask));
-    });
+  async ask(ask: AdminRequest): Promise<LogStatus | undefined> {
+    const { socket } = this;
+    if (socket === undefined)
+      throw new CodedError(errors.logUnavailable, 'This member is not connected to its Raft sidecar.');
+    const id = ++this.numbers;
+    const response = new Promise<AdminResponse>((resolve) => this.pendingRequests.set(id, resolve));
+    socket.write(encodeAdminRequest(id, ask));
+    const { error, status } = await response;
+    if (error !== undefined) throw new CodedError(errors.logUnavailable, `${error.message} (${error.code})`);
+    return status;
   }
 
   /**
@@ -253,7 +240,7 @@ export class ReplicatedLog implements CommandLog {
    */
   private proposeBarrier(): Promise<void> {
     return new Promise((resolve, reject) => {
-      if (this.leads) this.enqueue(undefined, [], resolve, reject);
+      if (this.isLeading) this.enqueue(undefined, [], resolve, reject);
       else reject(this.notLeaderError());
     });
   }
@@ -333,7 +320,7 @@ export class ReplicatedLog implements CommandLog {
   private async follow(socket: Duplex): Promise<void> {
     const incoming = messages(socket);
     for await (const message of incoming) {
-      if (message.kind === 'welcome') await this.handleWelcome(message.member, socket);
+      if (message.kind === 'welcome') this.handleWelcome(message.member, socket);
       else if (message.kind === 'restore') await this.restore(message, incoming, socket);
       else this.handleMessage(message, socket);
     }
@@ -343,21 +330,21 @@ export class ReplicatedLog implements CommandLog {
    * Handles the sidecar's welcome message. A different member ID means a different volume and possibly a different log,
    * in which the replica's position is meaningless.
    */
-  private async handleWelcome(member: string, socket: Duplex): Promise<void> {
+  private handleWelcome(member: string, socket: Duplex): void {
     const isAnother = this.member !== undefined && this.member !== member;
     this.member = member;
     this.socket = socket;
     if (!isAnother) return;
-    if (!this.failIfStateInUse()) await this.clear();
+    if (!this.failIfStateInUse()) this.clear();
     throw new Error(
       `The Raft sidecar has the new member ID ${member}, so the local state must be rebuilt from its log.`,
     );
   }
 
-  private async clear(): Promise<void> {
+  private clear(): void {
     this.position = beginning;
     this.index = 0;
-    await this.options.replica.restore(emptyContent());
+    this.options.replica.restore(Buffer.alloc(0));
   }
 
   private handleMessage(message: SidecarMessage, socket: Duplex): void {
@@ -490,8 +477,8 @@ export class ReplicatedLog implements CommandLog {
   }
 
   private setLeads(leads: boolean): void {
-    if (this.leads === leads) return;
-    this.leads = leads;
+    if (this.isLeading === leads) return;
+    this.isLeading = leads;
     if (leads) this.options.replica.lead();
     else this.options.replica.follow();
   }
@@ -520,15 +507,15 @@ export class ReplicatedLog implements CommandLog {
     const { replica } = this.options;
     this.setLeads(false);
     try {
-      const { position, content } = await openSnapshot(bytes, incoming, (message) =>
+      const { position, content } = await receiveSnapshot(bytes, incoming, (message) =>
         this.handleMessage(message, socket),
       );
-      await replica.restore(content);
+      replica.restore(content);
       this.position = position;
       this.index = index;
     } catch (error) {
       // Discard the partially restored state.
-      await this.clear();
+      this.clear();
       throw error;
     }
   }
@@ -537,5 +524,3 @@ export class ReplicatedLog implements CommandLog {
 function othersIn({ member: own, members }: LogStatus): string[] {
   return (members ?? []).map(({ member }) => member).filter((member) => member !== own);
 }
-
-async function* emptyContent(): AsyncGenerator<Uint8Array> {}

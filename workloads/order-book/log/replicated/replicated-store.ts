@@ -4,6 +4,7 @@ import type { CreateListeners, Exchange } from '../../exchange/exchange.ts';
 import type { BookStore, MemberStatus, StoreEvents } from '../book-store.ts';
 import type { DataDirectory } from '../data-directory.ts';
 import type { Frame } from '../journal/frame.ts';
+import { applyFrame } from '../replay.ts';
 import type { Memory } from '../snapshot-memory.ts';
 import { SnapshotWriter } from '../snapshot-writer.ts';
 import { BookCopy } from './book-copy.ts';
@@ -179,7 +180,7 @@ export class ReplicatedStore implements BookStore, Replica {
   }
 
   apply(frame: Frame): void {
-    this.copy.apply(frame);
+    applyFrame(this.exchange, frame);
     this.events?.applied();
   }
 
@@ -189,8 +190,8 @@ export class ReplicatedStore implements BookStore, Replica {
     this.snapshotIfDue();
   }
 
-  async restore(content: AsyncIterable<Uint8Array>): Promise<void> {
-    await this.copy.restore(content);
+  restore(content: Buffer): void {
+    this.copy.restore(content);
     this.pace.restored(this.exchange.sequence);
     this.attachListeners();
   }

@@ -9,42 +9,25 @@ export function encodePosition({ epoch, lastSequence }: Position): Buffer {
 }
 
 /**
- * Splits a snapshot of `bytes` bytes, which arrives in chunks, into its position and its content. Other messages
- * between the chunks are passed to `other`.
+ * Receives a snapshot of `bytes` bytes, which arrives in chunks, and splits it into its position and its content. Other
+ * messages between the chunks are passed to `other`.
  */
-export async function openSnapshot(
+export async function receiveSnapshot(
   bytes: number,
   incoming: AsyncGenerator<SidecarMessage>,
   other: (message: SidecarMessage) => void,
-): Promise<{ position: Position; content: AsyncIterable<Buffer> }> {
-  const chunks = contentOf(bytes, incoming, other);
-  let head = Buffer.alloc(0);
-  while (head.length < HEAD_BYTES) {
-    const { value, done } = await chunks.next();
-    if (done === true) throw new RangeError(`a snapshot of ${bytes} bytes is too short`);
-    head = Buffer.concat([head, value]);
-  }
-  const position = { epoch: Number(head.readBigUInt64LE(0)), lastSequence: Number(head.readBigUInt64LE(8)) };
-  return { position, content: join(head.subarray(HEAD_BYTES), chunks) };
-}
-
-async function* contentOf(
-  bytes: number,
-  incoming: AsyncGenerator<SidecarMessage>,
-  other: (message: SidecarMessage) => void,
-): AsyncGenerator<Buffer, undefined> {
-  let missing = bytes;
-  while (missing > 0) {
+): Promise<{ position: Position; content: Buffer }> {
+  const chunks: Buffer[] = [];
+  for (let missing = bytes; missing > 0;) {
     const { value, done } = await incoming.next();
     if (done === true) throw new Error('the connection closed in the middle of a snapshot transfer');
     if (value.kind === 'chunk') {
       missing -= value.content.length;
-      yield value.content;
+      chunks.push(value.content);
     } else other(value);
   }
-}
-
-async function* join(first: Buffer, others: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
-  if (first.length > 0) yield first;
-  yield* others;
+  const snapshot = Buffer.concat(chunks);
+  if (snapshot.length < HEAD_BYTES) throw new RangeError(`a snapshot of ${bytes} bytes is too short`);
+  const position = { epoch: Number(snapshot.readBigUInt64LE(0)), lastSequence: Number(snapshot.readBigUInt64LE(8)) };
+  return { position, content: snapshot.subarray(HEAD_BYTES) };
 }

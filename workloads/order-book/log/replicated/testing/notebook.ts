@@ -17,10 +17,8 @@ export class Notebook implements Replica {
   snapshot(send: (content: Uint8Array) => Promise<void>): Promise<void> {
     return send(Buffer.from(JSON.stringify(this.texts)));
   }
-  async restore(content: AsyncIterable<Uint8Array>): Promise<void> {
-    const pieces: Uint8Array[] = [];
-    for await (const piece of content) pieces.push(piece);
-    this.texts = pieces.length === 0 ? [] : JSON.parse(Buffer.concat(pieces).toString());
+  restore(content: Buffer): void {
+    this.texts = content.length === 0 ? [] : JSON.parse(content.toString());
   }
   lead(): void {
     this.isLeading = true;
