@@ -42,10 +42,7 @@ export function captureBalances({ ledger, orders }: Exchange): CapturedBalances 
 function* rowsByAccount({ keys, total, unpaidFees }: BalancesImage): Steps<Map<number, number[]>> {
   const owned = new Map<number, number[]>();
   yield* visitInSteps(keys, (key, row) => {
-    if (total[row] === 0n && unpaidFees[row] === 0n) return;
-    const rows = owned.get(accountOfKey(key));
-    if (rows === undefined) owned.set(accountOfKey(key), [row]);
-    else rows.push(row);
+    if (total[row] !== 0n || unpaidFees[row] !== 0n) owned.getOrInsert(accountOfKey(key), []).push(row);
   });
   return owned;
 }

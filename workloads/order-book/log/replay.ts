@@ -24,7 +24,7 @@ export interface ReplayOptions {
    * journal is replayed.
    */
   readonly throughSequence?: number;
-  readonly listeners?: CreateListeners;
+  readonly listeners?: CreateListeners | undefined;
   /** Whether a worker thread may read the journal ahead of the replay. Valid only for the real disk. */
   readonly mayReadAhead?: boolean;
 }

@@ -204,14 +204,9 @@ export class Sequencer {
   /** Calls `done` when every command that is pending now has been applied or rejected. */
   afterPending(done: () => void): void {
     const last = [...this.inFlight].at(-1);
+    const finish = (): void => queueMicrotask(done);
     if (last === undefined) done();
-    else
-      last.add(
-        0,
-        () => undefined,
-        () => queueMicrotask(done),
-        () => queueMicrotask(done),
-      );
+    else last.add(0, () => undefined, finish, finish);
   }
 
   /** Rejects new commands, and resolves when all earlier ones have received a response. */
@@ -241,10 +236,7 @@ export class Sequencer {
 
   private startTrace(group: Group): void {
     const trace = this.options.trace?.();
-    if (trace === undefined) return;
-    const traces = this.traces.get(group) ?? [];
-    traces.push(trace);
-    this.traces.set(group, traces);
+    if (trace !== undefined) this.traces.getOrInsert(group, []).push(trace);
   }
 
   /** Returns the entry's group, or undefined if the entry was rejected. */

@@ -181,8 +181,7 @@ class SnapshotReader {
     for (const side of [BUY, SELL] as const) this.readSide(market, side);
     this.each(() => {
       const slot = this.order(number);
-      const { terms, price, open, account, extra } = this.entryOf(slot);
-      const side = (terms & SIDE_BIT) === 0 ? BUY : SELL;
+      const { terms, side, price, open, account, extra } = this.entryOf(slot);
       const flags = ENGINE_FLAGS[terms] as number;
       const { stopPrice: stop, displayQuantity: peak } = extra;
       const worst = side === BUY && market.settlement !== undefined ? holdPrice(0, stop) : marketPrice(side);
@@ -191,20 +190,9 @@ class SnapshotReader {
     });
     this.each(() => {
       const slot = this.order(number);
-      const { terms, price, open, account, extra } = this.entryOf(slot);
-      const side = (terms & SIDE_BIT) === 0 ? BUY : SELL;
+      const { side, price, open: quantity, account: owner, extra } = this.entryOf(slot);
       const peak = extra.displayQuantity;
-      book.restoreCalled({
-        id: slot,
-        side,
-        price,
-        quantity: open,
-        flags: 0,
-        owner: account,
-        stop: 0,
-        peak,
-        partner: 0,
-      });
+      book.restoreCalled({ id: slot, side, price, quantity, flags: 0, owner, stop: 0, peak, partner: 0 });
     });
     this.each(() => book.link(table.find(reader.u53()), table.find(reader.u53())));
   }
@@ -252,11 +240,12 @@ class SnapshotReader {
     const state = words[slot + STATE] as number;
     return {
       terms: state & TERMS_MASK,
+      side: (state & SIDE_BIT) === 0 ? BUY : SELL,
       price: words[slot + PRICE] as number,
       open: (words[slot + QUANTITY] as number) - (words[slot + FILLED] as number),
       account: words[slot + ACCOUNT] as number,
       extra: (state & HAS_EXTRA) === 0 ? NO_EXTRA : orders.extraOf(slot),
-    };
+    } as const;
   }
 
   /**

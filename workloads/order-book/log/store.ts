@@ -11,7 +11,7 @@ import type { Journal } from './journal/journal.ts';
 import { JournalLog } from './journal/journal-log.ts';
 import { SnapshotStore } from './journal/snapshot-store.ts';
 import { ThreadedJournal } from './journal/threaded-journal.ts';
-import { replayDirectory } from './replay.ts';
+import { type Replayed, replayDirectory } from './replay.ts';
 import { encodeExchange } from './snapshot.ts';
 import type { Memory } from './snapshot-memory.ts';
 import { SNAPSHOT_PAUSE_MS, SNAPSHOTS_BEHIND, SnapshotWriter } from './snapshot-writer.ts';
@@ -70,16 +70,13 @@ export class Store implements BookStore {
   private saving: Promise<void> | undefined;
   private triedAtMs = Number.NEGATIVE_INFINITY;
 
-  private constructor(
-    options: StoreOptions,
-    parts: { exchange: Exchange; journal: Journal; epoch: number; directory: DataDirectory },
-    snapshotSequence: number,
-  ) {
+  private constructor(options: StoreOptions, directory: DataDirectory, journal: Journal, replayed: Replayed) {
+    const { exchange, snapshotSequence } = replayed;
     this.options = options;
-    this.exchange = parts.exchange;
-    this.journal = parts.journal;
-    this.log = new JournalLog(parts.journal, parts.epoch);
-    this.directory = parts.directory;
+    this.exchange = exchange;
+    this.journal = journal;
+    this.log = new JournalLog(journal, exchange.epoch + 1);
+    this.directory = directory;
     this.writer = new SnapshotWriter(options.clock ?? systemClock, options.memory);
     this.snapshotSequence = snapshotSequence;
     this.triedSequence = snapshotSequence;
@@ -91,14 +88,13 @@ export class Store implements BookStore {
    * nothing was modified except for an incomplete last frame.
    */
   static async start(options: StoreOptions): Promise<Store> {
-    const { directory, log, disk = realDisk, segmentBytes = 64 * 1024 * 1024 } = options;
+    const { directory, log, listeners, disk = realDisk, segmentBytes = 64 * 1024 * 1024 } = options;
     const taken = await takeDirectory(directory, disk);
     try {
-      const { listeners } = options;
       const warn = (error: CodedError): void => log.warn({ code: error.code }, error.message);
       const mayReadAhead = options.disk === undefined;
-      const replay = { disk, directory, warn, mayReadAhead, ...(listeners !== undefined && { listeners }) };
-      const { exchange, snapshotSequence, tail, report } = await replayDirectory(replay);
+      const replayed = await replayDirectory({ disk, directory, warn, mayReadAhead, listeners });
+      const { exchange, snapshotSequence, tail, report } = replayed;
       const place = { directory, segmentBytes, tail };
       const journal =
         options.disk === undefined
@@ -110,9 +106,10 @@ export class Store implements BookStore {
           'truncated an incomplete, unacknowledged write at the end of the journal',
         );
       }
-      const epoch = exchange.epoch + 1;
+      const store = new Store(options, taken, journal, replayed);
+      const { epoch } = store.log;
       log.info({ sequence: exchange.sequence, epoch, snapshot: snapshotSequence, ...report }, 'journal open');
-      return new Store(options, { exchange, journal, epoch, directory: taken }, snapshotSequence);
+      return store;
     } catch (error) {
       // `abandon` deletes only a newly created directory, which holds no acknowledged commands.
       await taken.abandon();

@@ -11,12 +11,13 @@ import {
 } from 'node:fs';
 import { syncDirectoryBlocking } from '@sluice/kit/sync-directory';
 import type { Disk, DiskFile } from './disk.ts';
+import { FILE_MODE, OPEN_OR_CREATE } from './disk.ts';
 
 /** A Disk that uses synchronous file system calls, for dedicated worker threads. */
 export const blockingDisk: Disk = {
   list: async (directory) => readdirSync(directory),
   read: async (path) => readFileSync(path),
-  open: async (path) => file(openOrCreate(path)),
+  open: async (path) => file(openSync(path, OPEN_OR_CREATE, FILE_MODE)),
   rename: async (from, to) => renameSync(from, to),
   remove: async (path) => unlinkSync(path),
   syncDirectory: async (directory) => syncDirectoryBlocking(directory),
@@ -34,13 +35,4 @@ function file(descriptor: number): DiskFile {
     truncate: async (length) => ftruncateSync(descriptor, length),
     close: async () => closeSync(descriptor),
   };
-}
-
-function openOrCreate(path: string): number {
-  try {
-    return openSync(path, 'r+');
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
-    return openSync(path, 'wx+', 0o640);
-  }
 }

@@ -1,4 +1,5 @@
-import { type FileHandle, open, readdir, readFile, rename, unlink } from 'node:fs/promises';
+import { constants } from 'node:fs';
+import { open, readdir, readFile, rename, unlink } from 'node:fs/promises';
 import { syncDirectory } from '@sluice/kit/sync-directory';
 
 /**
@@ -25,11 +26,15 @@ export interface Disk {
   syncDirectory(directory: string): Promise<void>;
 }
 
+/** No flag string creates a file without either truncating it or appending to it. */
+export const OPEN_OR_CREATE = constants.O_RDWR | constants.O_CREAT;
+export const FILE_MODE = 0o640;
+
 export const disk: Disk = {
   list: (directory) => readdir(directory),
   read: (path) => readFile(path),
   open: async (path) => {
-    const handle = await openOrCreate(path);
+    const handle = await open(path, OPEN_OR_CREATE, FILE_MODE);
     return {
       write: async (bytes, position) => {
         // A write can be partial without an error, when a signal arrives or the disk is nearly full.
@@ -47,15 +52,6 @@ export const disk: Disk = {
   remove: unlink,
   syncDirectory,
 };
-
-async function openOrCreate(path: string): Promise<FileHandle> {
-  try {
-    return await open(path, 'r+');
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
-    return open(path, 'wx+', 0o640);
-  }
-}
 
 /** Whether the error means that the disk is full or the quota is exceeded. Data that was already written is intact. */
 export function isDiskFull(error: unknown): boolean {

@@ -1,5 +1,6 @@
 import { Worker } from 'node:worker_threads';
 import { errorOf, type Failure } from './failure.ts';
+import type { Frame } from './frame.ts';
 import type { JournalFound, ReadOptions } from './journal-reader.ts';
 
 /** The maximum number of journal files that have been read but not replayed: the next one to replay, plus one more. */
@@ -13,10 +14,7 @@ export interface ReaderTask {
 }
 
 /** A frame's header fields and the location of its payload in the file's content. */
-export interface FrameAddress {
-  readonly firstSequence: number;
-  readonly epoch: number;
-  readonly count: number;
+export interface FrameAddress extends Omit<Frame, 'payload'> {
   readonly from: number;
   readonly bytes: number;
 }
@@ -41,25 +39,21 @@ export async function readAhead(options: Omit<ReadOptions, 'disk' | 'throughSequ
   const { directory, afterSequence } = options;
   const taken = new Int32Array(new SharedArrayBuffer(4));
   const workerData: ReaderTask = { directory, afterSequence, taken };
-  const worker = new Worker(new URL(source, import.meta.url), { workerData });
-  try {
-    options.prepare?.();
-    return await new Promise((resolve, reject) => {
-      worker.on('message', (message: Message) => {
-        try {
-          if (message.kind === 'failed') throw errorOf(message.failure);
-          if (message.kind === 'end') resolve({ tail: message.tail, report: message.report });
-          else replayFile(message, taken, options.replay);
-        } catch (error) {
-          reject(error);
-        }
-      });
-      worker.once('error', reject);
-      worker.once('exit', (code) => reject(new Error(`the journal reader thread exited with code ${code}`)));
+  await using worker = new Worker(new URL(source, import.meta.url), { workerData });
+  options.prepare?.();
+  return await new Promise((resolve, reject) => {
+    worker.on('message', (message: Message) => {
+      try {
+        if (message.kind === 'failed') throw errorOf(message.failure);
+        if (message.kind === 'end') resolve({ tail: message.tail, report: message.report });
+        else replayFile(message, taken, options.replay);
+      } catch (error) {
+        reject(error);
+      }
     });
-  } finally {
-    await worker.terminate();
-  }
+    worker.once('error', reject);
+    worker.once('exit', (code) => reject(new Error(`the journal reader thread exited with code ${code}`)));
+  });
 }
 
 function replayFile({ content, frames }: FileRead, taken: Int32Array, replay: ReadOptions['replay']): void {

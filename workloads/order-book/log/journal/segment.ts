@@ -1,6 +1,6 @@
 import { laterVersion } from '../../later-version.ts';
 import { crc32c } from './crc32c.ts';
-import { corrupt, type FrameSource } from './frame.ts';
+import { corrupt, type FrameSource, plainSource } from './frame.ts';
 import { numberedFiles } from './numbered-files.ts';
 import { contentOf, contentOffset, filePosition } from './sectors.ts';
 
@@ -47,19 +47,13 @@ export function segmentOf(bytes: Uint8Array, firstSequence: number, file: string
     if (bytes[index] !== expected[index]) throw corrupt(file, index, 'the segment header is invalid');
   }
   if (format > FORMAT) throw laterVersion(`${file} of format ${format}`);
-  return format === FORMAT ? stamped(bytes, file) : growing(bytes, file);
+  if (format === FORMAT) return stamped(bytes, file);
+  return { ...plainSource(file, bytes), begin: SEGMENT_HEADER_BYTES, isCurrent: false };
 }
 
 /** Returns the format in the header, or FORMAT if the header is truncated or specifies 0, which no version writes. */
 function formatOf({ buffer, byteOffset, length }: Uint8Array): number {
   return length < SEGMENT_HEADER_BYTES ? FORMAT : new DataView(buffer, byteOffset).getUint32(4, true) || FORMAT;
-}
-
-function growing(bytes: Uint8Array, file: string): Segment {
-  const isWritten = (_from: number, to: number): boolean => to <= bytes.length;
-  const positionOf = (offset: number): number => offset;
-  const begin = SEGMENT_HEADER_BYTES;
-  return { file, bytes, begin, end: bytes.length, isCurrent: false, isMarked: false, isWritten, positionOf };
 }
 
 function stamped(file: Uint8Array, name: string): Segment {

@@ -22,11 +22,6 @@ export interface Reply {
   readonly failure?: Failure;
 }
 
-interface Waiting {
-  readonly resolve: () => void;
-  readonly reject: (error: Error) => void;
-}
-
 // In the container image, the worker is a separate JavaScript bundle next to the main one.
 const source = import.meta.url.endsWith('.ts') ? './journal-thread.ts' : './journal-thread.js';
 
@@ -37,7 +32,7 @@ const source = import.meta.url.endsWith('.ts') ? './journal-thread.ts' : './jour
 export class ThreadedJournal implements Journal {
   lastSequence: number;
   private readonly worker: Worker;
-  private readonly waiting = new Map<number, Waiting>();
+  private readonly waiting = new Map<number, PromiseWithResolvers<void>>();
   private requests = 0;
   private ended: Failure | undefined;
 
@@ -82,10 +77,10 @@ export class ThreadedJournal implements Journal {
   private request(task: Task): Promise<void> {
     if (this.ended !== undefined) return Promise.reject(errorOf(this.ended));
     const id = ++this.requests;
-    return new Promise((resolve, reject) => {
-      this.waiting.set(id, { resolve, reject });
-      this.worker.postMessage({ ...task, id });
-    });
+    const pending = Promise.withResolvers<void>();
+    this.waiting.set(id, pending);
+    this.worker.postMessage({ ...task, id });
+    return pending.promise;
   }
 
   private settle({ id, failure }: Reply): void {
