@@ -12,7 +12,7 @@ import {
 } from '../../../workloads/order-book/api/binary/command-frame.ts';
 import { Connection } from '../../../workloads/order-book/api/binary/connection.ts';
 import { encodeHello, encodeWelcome, readWelcome } from '../../../workloads/order-book/api/binary/hello.ts';
-import { createIntake } from '../../../workloads/order-book/api/binary/intake.ts';
+import { FrameIntake } from '../../../workloads/order-book/api/binary/intake.ts';
 import {
   END,
   type End,
@@ -96,7 +96,7 @@ async function converse(book: FuzzBook, number: number, bytes: Buffer, pieceByte
       accountOfName(text);
       const symbols = [{ ...SYMBOL, number: 0, trading: true }];
       const welcome = encodeWelcome({ window: WINDOW, commandsPerSecond: 1, symbols });
-      return { welcome, intake: createIntake(book, 'fuzz', number) };
+      return { welcome, intake: new FrameIntake(book, 'fuzz', number) };
     },
     onEnded: () => {
       isClosed = true;

@@ -69,10 +69,7 @@ export function connectBinary(options: ClientOptions): Promise<BinaryClient> {
     socket.write(encodeHello(credentials));
     let isWelcomed = false;
     let end: ConnectionEnded | undefined;
-    let resolveEnded = (_why: ConnectionEnded): void => undefined;
-    const ended = new Promise<ConnectionEnded>((settle) => {
-      resolveEnded = settle;
-    });
+    const { promise: ended, resolve: resolveEnded } = Promise.withResolvers<ConnectionEnded>();
     const onData = (chunk: Buffer): void => {
       held.add(chunk);
       if (!isWelcomed && held.bytes[0] !== END) {
@@ -121,13 +118,9 @@ function clientOf(socket: Socket, welcome: Welcome, ended: Promise<ConnectionEnd
 export type Order = FrameCommand extends infer C ? (C extends FrameCommand ? Omit<C, 'request'> : never) : never;
 
 /** A client that returns a promise for each command. Several commands can be in flight. */
-export interface OrderClient {
-  readonly welcome: Welcome;
-  readonly ended: Promise<ConnectionEnded>;
+export interface OrderClient extends Omit<BinaryClient, 'write'> {
   /** Resolves to the result, even if it is a rejection. Rejects with ConnectionEnded if the connection ends first. */
   send(order: Order): Promise<Result>;
-  finish(): void;
-  destroy(): void;
 }
 
 /** Like `connectBinary`, but with a promise per command. Suitable for a few thousand commands per second. */

@@ -1,5 +1,6 @@
 import { MAX_TOKEN_LENGTH } from '@sluice/kit';
 import { codeNumber } from './codes.ts';
+import type { End } from './response-frame.ts';
 
 /**
  * The only protocol version. A client sends its version in the hello. A server that does not support it responds with
@@ -27,12 +28,6 @@ export type Credentials =
   { readonly kind: 'account'; readonly text: string } | { readonly kind: 'token'; readonly text: string };
 
 const KINDS: readonly Credentials['kind'][] = ['account', 'token'];
-
-/** The error code and message with which a hello is rejected. */
-export interface BadHello {
-  readonly code: number;
-  readonly message: string;
-}
 
 export interface Welcome {
   /** Maximum number of commands in flight. Further commands stay in the socket until responses have been sent. */
@@ -68,7 +63,7 @@ export function encodeHello({ kind, text }: Credentials, version = PROTOCOL_VERS
  * error, or undefined if more bytes are needed. It fails at the first invalid byte, so that an unauthenticated client
  * cannot tie up memory with invalid input.
  */
-export function readHello(bytes: Buffer): { credentials: Credentials; length: number } | BadHello | undefined {
+export function readHello(bytes: Buffer): { credentials: Credentials; length: number } | End | undefined {
   const begin = bytes.toString('latin1', 0, Math.min(bytes.length, MAGIC.length));
   if (!MAGIC.startsWith(begin))
     return bad('invalidFrame', `A binary protocol connection must start with the four bytes "${MAGIC}".`);
@@ -95,7 +90,7 @@ export function readHello(bytes: Buffer): { credentials: Credentials; length: nu
   return { credentials: { kind, text }, length: HELLO_BYTES + length };
 }
 
-function bad(name: 'invalidFrame' | 'unsupportedVersion', message: string): BadHello {
+function bad(name: 'invalidFrame' | 'unsupportedVersion', message: string): End {
   return { code: codeNumber(name), message };
 }
 

@@ -37,14 +37,10 @@ const RESULTS = ['accepted', 'repeated', 'rejected'] as const;
 const WAITING = 0;
 
 /**
- * Creates the intake that submits the frames of `account` to the sequencer, one batch per socket read. `number`
- * identifies the account in command records.
+ * Submits the frames of `account` to the sequencer, one batch per socket read. `number` identifies the account in
+ * command records.
  */
-export function createIntake(options: IntakeOptions, account: string, number: number): Intake {
-  return new FrameIntake(options, account, number);
-}
-
-class FrameIntake implements Intake {
+export class FrameIntake implements Intake {
   private readonly options: IntakeOptions;
   private readonly account: string;
   private readonly number: number;
@@ -72,7 +68,7 @@ class FrameIntake implements Intake {
     const done = (journaled = 0): void => {
       this.options.onBatch?.(whole, journaled);
       for (const release of releases) release();
-      responses.markCompleted(taken);
+      taken.isCompleted = true;
       onCompleted();
     };
     if (passed === 0) {

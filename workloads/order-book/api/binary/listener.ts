@@ -1,9 +1,9 @@
-import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
+import { createServer, type Server, type Socket } from 'node:net';
 import {
   type AccessLog,
   CodedError,
+  listen,
   type ServerCertificate,
-  type ShutdownStep,
   serviceErrors,
   type TokenVerifier,
 } from '@sluice/kit';
@@ -16,14 +16,14 @@ import {
   type LimitedConnection,
 } from '@sluice/runtime/serve';
 import type { Registry } from 'prom-client';
-import { accountOfCaller, accountOfName, revalidateToken } from '../../admission/account.ts';
+import { accountOfName, accountOfSubject, revalidateToken } from '../../admission/account.ts';
 import { errors } from '../../errors.ts';
 import type { BookMetrics } from '../../metrics.ts';
 import { codeNumber, errorOf } from './codes.ts';
 import { Connection, type ConnectionLimits, type Logon } from './connection.ts';
 import { ConnectionAccess } from './connection-access.ts';
 import { type Credentials, encodeWelcome } from './hello.ts';
-import { createIntake, type IntakeOptions } from './intake.ts';
+import { FrameIntake, type IntakeOptions } from './intake.ts';
 import { ProxiedConnection } from './proxied-connection.ts';
 import { encodeEnd } from './response-frame.ts';
 
@@ -60,22 +60,6 @@ export interface BinaryLimits extends ConnectionLimits {
   readonly unauthenticatedPerAddress: number;
 }
 
-export interface BinaryListener {
-  readonly port: number;
-  /**
-   * The shutdown step that closes the listener. It must run while the sequencer is still running, so that in-flight
-   * commands get their results.
-   */
-  readonly stopStep: ShutdownStep;
-  /** Accepts a client connection forwarded by another member. */
-  takeTunnel(socket: Socket, address: string): void;
-  /**
-   * Called when this member loses leadership. Closes its clients' connections with an error, so that they reconnect to
-   * the new leader.
-   */
-  follow(): void;
-}
-
 const LIMITS: BinaryLimits = {
   connections: 256,
   connectionsPerAddress: 192,
@@ -95,18 +79,6 @@ const REJECTED_AT_ONCE = 64;
  */
 const CHECKS_PER_TOKEN_REVALIDATION = 10;
 
-/** Opens the binary port. Rejects with errors such as EADDRINUSE. */
-export async function startBinaryListener(options: BinaryListenerOptions): Promise<BinaryListener> {
-  const listener = new Listener(options);
-  const port = await listener.listen();
-  return {
-    port,
-    stopStep: { name: 'binary port', run: () => listener.stop() },
-    takeTunnel: (socket, address) => listener.takeTunnel(socket, address),
-    follow: () => listener.follow(),
-  };
-}
-
 interface Session extends LimitedConnection {
   readonly connection: Connection | ProxiedConnection;
   readonly socket: Socket;
@@ -117,7 +89,8 @@ interface Session extends LimitedConnection {
   token: string | undefined;
 }
 
-class Listener {
+export class BinaryListener {
+  port = 0;
   private readonly options: BinaryListenerOptions;
   private readonly clock: Clock;
   private readonly metrics: BookMetrics;
@@ -135,7 +108,7 @@ class Listener {
     for (const { connection } of this.sessions) if (connection instanceof Connection) connection.wake();
   };
 
-  constructor(options: BinaryListenerOptions) {
+  private constructor(options: BinaryListenerOptions) {
     this.options = options;
     this.clock = options.admission.options.clock;
     this.metrics = options.admission.options.metrics;
@@ -152,17 +125,16 @@ class Listener {
     this.server.maxConnections = this.limits.connections + unauthenticated + REJECTED_AT_ONCE;
   }
 
-  async listen(): Promise<number> {
-    const { host, port, admission } = this.options;
-    await new Promise<void>((resolve, reject) => {
-      this.server.once('error', reject);
-      this.server.listen(port, host, resolve);
-    });
-    admission.options.sequencer.onApplied.add(this.wake);
-    this.scheduleCheck();
-    return (this.server.address() as AddressInfo).port;
+  /** Opens the binary port. Rejects with errors such as EADDRINUSE. */
+  static async start(options: BinaryListenerOptions): Promise<BinaryListener> {
+    const listener = new BinaryListener(options);
+    listener.port = await listen(listener.server, options.port, options.host);
+    options.admission.options.sequencer.onApplied.add(listener.wake);
+    listener.scheduleCheck();
+    return listener;
   }
 
+  /** Call it while the sequencer is still running, so that in-flight commands get their results. */
   async stop(): Promise<void> {
     this.stopping = true;
     this.server.close();
@@ -177,11 +149,16 @@ class Listener {
     this.options.admission.options.sequencer.onApplied.delete(this.wake);
   }
 
-  takeTunnel(socket: Socket, address: string): void {
+  /** Accepts a client connection forwarded by another member. */
+  readonly takeTunnel = (socket: Socket, address: string): void => {
     if (this.stopping) socket.destroy();
     else if (this.admitUnauthenticated(socket, address)) this.open(socket, address, true);
-  }
+  };
 
+  /**
+   * Called when this member loses leadership. Closes its clients' connections with an error, so that they reconnect to
+   * the new leader.
+   */
   follow(): void {
     const message =
       'This member is no longer the order book leader. Reconnect and resend the commands that have no result.';
@@ -216,14 +193,14 @@ class Listener {
     const { log, accessLog, maxPending, leader, admission } = this.options;
     const { sequencer, exchange } = admission.options;
     const { metrics, clock, limits } = this;
-    let closed = (): void => undefined;
+    const { promise: closed, resolve: onClosed } = Promise.withResolvers<void>();
     const onEnded = (code: number): void => {
       this.forget(session);
       metrics.binaryConnections.set(this.sessions.size);
       metrics.binaryEnded.inc({ code: nameOf(code) });
       log.info({ account: session.account, code: nameOf(code) }, 'binary connection ended');
       session.access?.ended(errorOf(code)?.code);
-      closed();
+      onClosed();
     };
     const shared = { socket, clock, limits, onEnded };
     const connection: Session['connection'] =
@@ -251,9 +228,7 @@ class Listener {
       access: accessLog && new ConnectionAccess(accessLog, exchange, address),
       standing: 'silent',
       since: clock.monotonic(),
-      closed: new Promise((resolve) => {
-        closed = resolve;
-      }),
+      closed,
       account: '',
       token: undefined,
     };
@@ -319,7 +294,8 @@ class Listener {
       commandsPerSecond: rateLimit.perSecondOf(account),
       symbols,
     });
-    return { welcome, intake: createIntake({ ...this.options, onBatch: session.access?.onBatch }, account, number) };
+    const intake = new FrameIntake({ ...this.options, onBatch: session.access?.onBatch }, account, number);
+    return { welcome, intake };
   }
 
   /** Moves a session to an authenticated connection slot. Throws SLUICE_TOO_MANY_CONNECTIONS if none is free. */
@@ -349,7 +325,8 @@ class Listener {
    */
   private async accountOf({ kind, text }: Credentials): Promise<string> {
     const { auth } = this.options;
-    if (auth !== undefined) return accountOfCaller(await auth.verify(kind === 'token' ? `Bearer ${text}` : undefined));
+    const caller = await auth?.verify(kind === 'token' ? `Bearer ${text}` : undefined);
+    if (caller !== undefined) return accountOfSubject(caller.subject);
     if (kind === 'account') return accountOfName(text);
     throw new CodedError(
       errors.invalidAccount,

@@ -25,7 +25,7 @@ it('sends each result once and in command order regardless of completion order, 
         for (let index = taken.from; index < taken.to; index++) {
           queue.view.setUint32(queue.offsetOf(index) + 4, index, true);
         }
-        queue.markCompleted(taken);
+        taken.isCompleted = true;
       };
       let commands = 0;
       for (const [action, number] of steps) {

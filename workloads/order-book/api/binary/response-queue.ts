@@ -54,11 +54,6 @@ export class ResponseQueue {
     return batch;
   }
 
-  /** Marks the results of a batch as written. */
-  markCompleted(taken: CommandBatch): void {
-    taken.isCompleted = true;
-  }
-
   /**
    * Returns the results that are ready to send, in order, as up to two buffers, and their count. Their slots stay
    * reserved until `release`.
