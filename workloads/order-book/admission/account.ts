@@ -1,5 +1,5 @@
-import { type Caller, CodedError, serviceErrors, type TokenVerifier } from '@sluice/kit';
-import { errors } from '../errors.ts';
+import { CodedError, serviceErrors, type TokenVerifier } from '@sluice/kit';
+import { errors, hasCode } from '../errors.ts';
 
 const ACCOUNT = /^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$/;
 
@@ -9,11 +9,6 @@ export function accountOfName(text: unknown): string {
   const message =
     'An account name must have 1 to 64 letters, digits, ".", "_" or "-", and start with a letter or digit. Over HTTP, check the sluice-account or API key header.';
   throw new CodedError(errors.invalidAccount, message);
-}
-
-/** Returns the account of an authenticated caller, which is the token's subject. Throws SLUICE_INVALID_ACCOUNT. */
-export function accountOfCaller({ subject }: Pick<Caller, 'subject'>): string {
-  return accountOfSubject(subject);
 }
 
 /**
@@ -28,7 +23,7 @@ export async function revalidateToken(
     await auth.verify(authorization);
     return undefined;
   } catch (error) {
-    return error instanceof CodedError && error.code === serviceErrors.unauthenticated.code ? error : undefined;
+    return hasCode(error, serviceErrors.unauthenticated) ? error : undefined;
   }
 }
 

@@ -21,7 +21,7 @@ const REJECTED_BEFORE =
 /** Returns the market of a symbol, even if it accepts no new orders. Throws SLUICE_UNKNOWN_SYMBOL. */
 export function marketOf({ markets }: Exchange, symbol: string): Market {
   const market = markets.get(symbol);
-  if (market === undefined) throw rejectionError({ kind: 'rejected', rejection: 'unknownSymbol' });
+  if (market === undefined) throw new CodedError(errors.unknownSymbol);
   return market;
 }
 
@@ -34,7 +34,7 @@ export function ownOrder({ orders }: Exchange, account: string, id: number): Ord
 
 /** Returns `order`, or throws SLUICE_ORDER_NOT_FOUND if it is undefined. */
 export function found(order: Order | undefined): Order {
-  if (order === undefined) throw rejectionError({ kind: 'rejected', rejection: 'orderNotFound' });
+  if (order === undefined) throw new CodedError(errors.orderNotFound);
   return order;
 }
 

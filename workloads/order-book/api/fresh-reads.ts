@@ -104,10 +104,8 @@ export function minSequenceOf({ headers }: Pick<FastifyRequest, 'headers'>): num
 }
 
 /** Waits until this member has applied the command. Rejects with SLUICE_MEMBER_BEHIND. */
-export function reached(
-  sequence: number,
-  { clock, exchange, sequencer }: FreshReadsOptions,
-): Promise<void> | undefined {
+export function reached(sequence: number, options: Omit<FreshReadsOptions, 'barrier'>): Promise<void> | undefined {
+  const { clock, exchange, sequencer } = options;
   if (exchange.sequence >= sequence) return undefined;
   const { onApplied } = sequencer;
   return new Promise((resolve, reject) => {

@@ -1,7 +1,7 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import { CodedError, createHttpClient, type HttpResponse, type SendRequest } from '@sluice/kit';
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import { accountOfCaller } from '../admission/account.ts';
+import { accountOfSubject } from '../admission/account.ts';
 import { errors } from '../errors.ts';
 import type { Exchange } from '../exchange/exchange.ts';
 import type { Market } from '../exchange/market.ts';
@@ -110,7 +110,7 @@ export class HistoryProxy {
     if (caller === undefined) return {};
     // A key's request for market data may be unsigned, so it does not act for the account.
     const mayBeUnsigned = apiKey !== undefined && isMarketData(request);
-    const subject = mayBeUnsigned ? `market data for ${storedIdOf(apiKey.id)}` : accountOfCaller(caller);
+    const subject = mayBeUnsigned ? `market data for ${storedIdOf(apiKey.id)}` : accountOfSubject(caller.subject);
     const headers: IncomingHttpHeaders = {};
     for (const name of [SUBJECT_HEADER, ...ACCOUNT_HEADERS]) headers[name] = encodeURIComponent(subject);
     if (caller.scopes.has(ADMIN_SCOPE)) headers[ADMINISTRATOR_HEADER] = 'true';

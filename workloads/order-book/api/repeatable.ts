@@ -1,4 +1,5 @@
 import { parse as parseForm } from 'node:querystring';
+import { parseJson, propertiesOf } from '@sluice/contract';
 import type { FastifyRequest } from 'fastify';
 
 /**
@@ -31,14 +32,10 @@ export function isRepeatable({ routeOptions, query }: FastifyRequest, body: Buff
     const form = /^\s*[{["]/.test(String(body)) ? {} : parseForm(String(body));
     return [query, form].some((parameters) => hasText(parameters, [clientId.parameter]));
   }
-  try {
-    return hasText(JSON.parse(String(body)), clientId.field);
-  } catch {
-    return false;
-  }
+  return hasText(parseJson(String(body)), clientId.field);
 }
 
 function hasText(value: unknown, [name, ...rest]: readonly string[]): boolean {
   if (name === undefined) return typeof value === 'string';
-  return typeof value === 'object' && value !== null && hasText(Reflect.get(value, name), rest);
+  return hasText(propertiesOf(value)[name], rest);
 }

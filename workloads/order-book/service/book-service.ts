@@ -24,7 +24,7 @@ import { type Clock, every } from '@sluice/runtime/clock';
 import { createRegistry, type Logger } from '@sluice/runtime/telemetry';
 import { Admission } from '../admission/admission.ts';
 import { checkBinanceNames } from '../api/binance/symbols.ts';
-import { type BinaryLimits, type BinaryListener, startBinaryListener } from '../api/binary/listener.ts';
+import { type BinaryLimits, BinaryListener } from '../api/binary/listener.ts';
 import type { HistoryAddress } from '../api/history-proxy.ts';
 import type { TimelineOptions } from '../api/timeline.ts';
 import { ArchivedSequence } from '../backup/archived-sequence.ts';
@@ -176,7 +176,7 @@ export async function startBook(options: BookServiceOptions): Promise<BookServic
  * order.
  */
 async function start(options: BookServiceOptions, health: Health, stopSteps: ShutdownStep[]): Promise<BookService> {
-  const { version, clock, log, accessLog, tracing, config, host, port } = options;
+  const { version, clock, log, config, host, port } = options;
   const stopsWith = (name: string, run: ShutdownStep['run']): void => void stopSteps.unshift({ name, run });
   const registry = createRegistry();
   let isOpen = false;
@@ -215,32 +215,14 @@ async function start(options: BookServiceOptions, health: Health, stopSteps: Shu
   const reservedSubject = config.balances?.reservedAccount;
   const auth = options.auth && createTokenVerifier({ config: options.auth.jwt, reservedSubject, registry });
   const admission = createAdmission(options, store, sequencer, publication, metrics);
-  const shared = { version, log, accessLog, tracing, auth, registry, health, certificate, store, publication };
-  const { history, apiKeySecret, publicMarketData, page, hosts, leaseTimeline } = options;
-  const { directory } = options.store;
   const route = leaderRoute(store, options.member?.peers, clock);
   const { gate } = options.member ?? {};
   const archived = gate === undefined ? options.archived : new ArchivedSequence(clock);
   // A member of release 1.0.0 would not pass on the reports of the backup pod.
   const hasBackups = (): boolean => gate === undefined || (gate.hasBackups && store.exchange.isUpgraded);
-  const { app, forwarding, onArchived } = createHttpApis(
-    {
-      ...shared,
-      config: options.config,
-      history,
-      apiKeySecret,
-      publicMarketData,
-      page,
-      hosts,
-      leaseTimeline,
-      route,
-      directory,
-      gate,
-      archived,
-      hasBackups,
-    },
-    admission,
-  );
+  const { directory } = options.store;
+  const parts = { auth, registry, health, certificate, store, publication, route, directory, gate, archived };
+  const { app, forwarding, onArchived } = createHttpApis({ ...options, ...parts, hasBackups }, admission);
   stopsWith('service', async () => {
     await closeService(app);
     auth?.close();
@@ -290,16 +272,9 @@ async function start(options: BookServiceOptions, health: Health, stopSteps: Shu
       isHere: () => route.member().leads,
       connect: (address: string) => connectToLeader(route, address),
     };
-    binary = await startBinaryListener({
-      ...options,
-      ...options.binary,
-      admission,
-      auth,
-      registry,
-      certificate,
-      leader,
-    });
-    stopSteps.unshift(binary.stopStep);
+    const shared = { admission, auth, registry, certificate, leader };
+    binary = await BinaryListener.start({ ...options, ...options.binary, ...shared });
+    stopsWith('binary port', () => binary?.stop());
   }
   if (adminSocket !== undefined) stopSteps.unshift(await openAdminSocket(app, adminSocket, registry));
   if (member?.peers !== undefined) {

@@ -1,8 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
+import type { RiskRule } from '@sluice/api/internal/units';
 import { isSameDecimal } from '@sluice/contract';
 import { CodedError } from '@sluice/kit';
 import { errors } from '../errors.ts';
-import { type Command, NO_LIMITS, type RiskLimits, type SymbolConfig } from '../exchange/command.ts';
+import { type Command, NO_LIMITS, type SymbolConfig } from '../exchange/command.ts';
 import type { Exchange } from '../exchange/exchange.ts';
 import { BUY, SELL } from '../matching/book.ts';
 import type { BookConfig } from './symbols.ts';
@@ -84,27 +85,13 @@ function limitCommands(
 
 function riskCommands(exchange: Exchange, { risk = [] }: Omit<BookConfig, 'auth'>): Command[] {
   const key = (account: string, symbol: string): string => JSON.stringify([account, symbol]);
-  const configured = new Map(risk.map(({ account, symbol, limits }) => [key(account, symbol), limits]));
-  const left = new Map<string, Command>();
-  const same = new Set<string>();
+  const wanted = new Map(risk.map((rule) => [key(rule.account, rule.symbol), rule]));
+  const removals: RiskRule[] = [];
   for (const [account, market, limits] of exchange.risk.entries()) {
     const symbol = exchange.marketAt(market)?.config.name ?? '';
-    const desired = configured.get(key(account, symbol));
-    if (desired === undefined) left.set(key(account, symbol), { kind: 'risk', account, symbol, ...NO_LIMITS });
-    else if (isSame(desired, limits)) same.add(key(account, symbol));
+    const rule = wanted.get(key(account, symbol));
+    if (rule === undefined) removals.push({ account, symbol, limits: NO_LIMITS });
+    else if (isDeepStrictEqual(rule.limits, limits)) wanted.delete(key(account, symbol));
   }
-  const wanted = risk.filter(({ account, symbol }) => !same.has(key(account, symbol)));
-  return [
-    ...left.values(),
-    ...wanted.map(({ account, symbol, limits }): Command => ({ kind: 'risk', account, symbol, ...limits })),
-  ];
-}
-
-function isSame(left: RiskLimits, right: RiskLimits): boolean {
-  return (
-    left.maxQuantity === right.maxQuantity &&
-    left.maxNotional === right.maxNotional &&
-    left.maxOpenNotional === right.maxOpenNotional &&
-    left.maxDistance === right.maxDistance
-  );
+  return [...removals, ...wanted.values()].map(({ limits, ...scope }) => ({ kind: 'risk', ...scope, ...limits }));
 }

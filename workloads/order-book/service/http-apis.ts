@@ -28,7 +28,7 @@ import type { ArchivedSequence } from '../backup/archived-sequence.ts';
 import type { BookStore } from '../log/book-store.ts';
 import type { CommandGate } from '../members/command-gate.ts';
 import { Forwarding } from '../members/forwarding/forwarding.ts';
-import { addressOf, type LeaderRoute } from '../members/forwarding/leader-route.ts';
+import type { LeaderRoute } from '../members/forwarding/leader-route.ts';
 import { LeaderSequence } from '../members/forwarding/leader-sequence.ts';
 import { VolumeFile } from '../members/volume-file.ts';
 import { addPageRoutes, type PageMode } from '../page/routes.ts';
@@ -47,12 +47,12 @@ interface HttpApisOptions extends Omit<ServiceOptions, 'name'>, Pick<TimelineOpt
   readonly store: BookStore;
   readonly config: Pick<BookConfig, 'balances'>;
   readonly publication: Publication | undefined;
-  readonly history: HistoryAddress | undefined;
+  readonly history?: HistoryAddress | undefined;
   readonly directory: string;
   readonly route: LeaderRoute | undefined;
-  readonly apiKeySecret: string | undefined;
-  readonly publicMarketData: boolean | undefined;
-  readonly page: PageMode | undefined;
+  readonly apiKeySecret?: string | undefined;
+  readonly publicMarketData?: boolean | undefined;
+  readonly page?: PageMode | undefined;
   readonly gate?: Pick<CommandGate, 'readRejection'> | undefined;
   readonly hasBackups: () => boolean;
   readonly archived: ArchivedSequence | undefined;
@@ -115,12 +115,11 @@ export function createHttpApis(options: HttpApisOptions, admission: Admission): 
     publication: () => publication?.status(),
   });
   addKeyRoutes(app, { ...shared, secured });
-  const peers = route && { keys: route.keys, member: route.member, addressOf: (id: string) => addressOf(id, route) };
   const firstSequence = firstMessage(store, clock);
   const armedFile = new VolumeFile(join(directory, 'cancel-on-disconnect.json'));
-  addMarketData(app, { ...shared, registry, auth, accessLog, armedFile, peers, firstSequence });
+  addMarketData(app, { ...shared, registry, auth, accessLog, armedFile, peers: route, firstSequence });
   const advance = ({ sequence }: { readonly sequence: number }): void => archived?.advance(sequence);
-  const broadcast = openPeerChannel(app, { clock, peers }, '/peers/archived', advance);
+  const broadcast = openPeerChannel(app, { clock, peers: route }, '/peers/archived', advance);
   const onArchived = (sequence: number): void => {
     advance({ sequence });
     void broadcast({ sequence });

@@ -1,6 +1,5 @@
 import { createHash } from 'node:crypto';
 import { CodedError } from '@sluice/kit';
-import type { Clock } from '@sluice/runtime/clock';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { errors } from '../../errors.ts';
 import { accountOf, optionalAccountOf } from '../streams/account.ts';
@@ -23,11 +22,8 @@ const SPOT_ACCOUNT = {
 };
 
 /** Adds the Binance-compatible routes for the balances and fee rates of an account. */
-export function addBinanceAccount(
-  app: FastifyInstance,
-  clock: Clock,
-  { exchange, symbols, secured }: BinanceOrdersOptions,
-): void {
+export function addBinanceAccount(app: FastifyInstance, options: BinanceOrdersOptions): void {
+  const { clock, exchange, symbols, secured } = options;
   const accountOfRequest = (request: FastifyRequest): string => accountOf(request, secured, 'x-mbx-apikey');
 
   const { schema, config } = about("get the account's balances and fee rates", [], ['omitZeroBalances']);

@@ -1,19 +1,13 @@
 import type { FastifyInstance } from 'fastify';
-import type { Exchange } from '../../exchange/exchange.ts';
 import { MIN_SEQUENCE_HEADER } from '../fresh-reads.ts';
-import type { HistoryProxy } from '../history-proxy.ts';
 import { amountText } from './amount.ts';
 import { bookTickerView, requestedMarkets } from './market.ts';
+import type { BinanceOrdersOptions } from './orders.ts';
 import { about, parametersOf } from './parameters.ts';
-import type { BinanceSymbols } from './symbols.ts';
 
 /** Adds the Binance-compatible routes that the trade history serves. Its own API description has their parameters. */
-export function addBinanceHistory(
-  app: FastifyInstance,
-  history: HistoryProxy,
-  symbols: BinanceSymbols,
-  exchange: Exchange,
-): void {
+export function addBinanceHistory(app: FastifyInstance, { history, symbols, exchange }: BinanceOrdersOptions): void {
+  if (history === undefined) return;
   const route = { schema: about('forwarded to the trade history').schema };
   for (const path of ['/allOrders', '/historicalTrades', '/aggTrades', '/klines', '/uiKlines'])
     app.get(path, route, (request, reply) => {

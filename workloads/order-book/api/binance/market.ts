@@ -1,9 +1,6 @@
-import type { Clock } from '@sluice/runtime/clock';
 import type { FastifyInstance } from 'fastify';
-import type { Exchange } from '../../exchange/exchange.ts';
 import type { Market } from '../../exchange/market.ts';
 import { BUY, SELL } from '../../matching/book.ts';
-import type { HistoryProxy } from '../history-proxy.ts';
 import { Rendered } from '../rest/rendered.ts';
 import { averagePriceText, emptyCandle } from '../streams/candles/candle.ts';
 import { AVERAGE_MINUTES, MINUTE_MS, rollingPeriod } from '../streams/candles/intervals.ts';
@@ -13,6 +10,7 @@ import { bestLevel } from '../streams/levels.ts';
 import { amountText } from './amount.ts';
 import { needsHistoryError } from './candle-streams.ts';
 import { depthText } from './encode.ts';
+import type { BinanceOrdersOptions } from './orders.ts';
 import {
   about,
   flagOf,
@@ -35,13 +33,8 @@ const SELECTION = ['symbol', 'symbols', 'symbolStatus'] as const;
 /**
  * Adds the Binance-compatible market data routes, which clients use to discover symbols and initialize a local book.
  */
-export function addBinanceMarket(
-  app: FastifyInstance,
-  clock: Clock,
-  exchange: Exchange,
-  symbols: BinanceSymbols,
-  history: HistoryProxy | undefined,
-): void {
+export function addBinanceMarket(app: FastifyInstance, options: BinanceOrdersOptions): void {
+  const { clock, exchange, symbols, history } = options;
   app.get('/ping', about('test connectivity'), async () => ({}));
   const rendered = new Rendered(() => exchange.sequence);
   app.get('/time', about('get the server time'), async () => ({

@@ -1,3 +1,4 @@
+import type { Clock } from '@sluice/runtime/clock';
 import type { FastifyInstance } from 'fastify';
 import { cancelAll } from '../../admission/cancel-all.ts';
 import type { OrderGateway } from '../../admission/order-gateway.ts';
@@ -19,6 +20,7 @@ import type { BinanceSymbols } from './symbols.ts';
 import { listedOrderView, PREVENTION_MODES, placedView } from './views.ts';
 
 export interface BinanceOrdersOptions {
+  readonly clock: Clock;
   readonly gateway: OrderGateway;
   readonly exchange: Exchange;
   readonly symbols: BinanceSymbols;
@@ -225,13 +227,7 @@ export function displayOf(icebergQty: string | undefined): { readonly displayQua
 }
 
 function timeInForceOf({ timeInForce }: Parameters): 'GTC' | 'IOC' | 'FOK' | undefined {
-  switch (timeInForce) {
-    case undefined:
-    case 'GTC':
-    case 'IOC':
-    case 'FOK':
-      return timeInForce;
-    default:
-      throw new BinanceError(-1115, 'Invalid timeInForce.');
-  }
+  if (timeInForce === undefined) return undefined;
+  if (timeInForce === 'GTC' || timeInForce === 'IOC' || timeInForce === 'FOK') return timeInForce;
+  throw new BinanceError(-1115, 'Invalid timeInForce.');
 }

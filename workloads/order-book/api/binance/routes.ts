@@ -1,4 +1,3 @@
-import type { Clock } from '@sluice/runtime/clock';
 import type { FastifyInstance } from 'fastify';
 import { addBinanceAccount } from './account.ts';
 import { addCancelReplace } from './cancel-replace.ts';
@@ -11,19 +10,18 @@ import { addBinanceOrders, type BinanceOrdersOptions } from './orders.ts';
 import { checkRequests, refuseUnknownRoutes } from './unsupported.ts';
 
 /** Adds the market data and history routes to a scope with the prefix `/api/v3`, and the checks for all its requests. */
-export function addMarketRoutes(app: FastifyInstance, clock: Clock, options: BinanceOrdersOptions): void {
-  const { exchange, symbols, history } = options;
+export function addMarketRoutes(app: FastifyInstance, options: BinanceOrdersOptions): void {
   refuseUnknownRoutes(app);
   acceptMislabeledForms(app);
   checkRequests(app);
-  addBinanceMarket(app, clock, exchange, symbols, history);
-  if (history !== undefined) addBinanceHistory(app, history, symbols, exchange);
+  addBinanceMarket(app, options);
+  addBinanceHistory(app, options);
 }
 
 /** Adds the routes that read or change an account's state in the book. */
-export function addAccountRoutes(app: FastifyInstance, clock: Clock, options: BinanceOrdersOptions): void {
+export function addAccountRoutes(app: FastifyInstance, options: BinanceOrdersOptions): void {
   addBinanceOrders(app, options);
-  addBinanceAccount(app, clock, options);
+  addBinanceAccount(app, options);
   addOrderLists(app, options);
   addCancelReplace(app, options);
   addKeepPriority(app, options);

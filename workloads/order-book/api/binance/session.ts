@@ -1,3 +1,4 @@
+import { parseJson } from '@sluice/contract';
 import { codedErrorOf } from '@sluice/kit';
 import type { Clock } from '@sluice/runtime/clock';
 import type { FastifyRequest } from 'fastify';
@@ -73,8 +74,10 @@ export class BinanceStreams {
       this.hub.start(stream);
     }
     (isCombined ? stream.plain : stream.combined).delete(connection);
-    const isNew = (isCombined ? stream.combined : stream.plain).add(connection);
-    if (isNew) stream.sendInitialMessage(connection, isCombined, this.hub.updateId);
+    const followers = isCombined ? stream.combined : stream.plain;
+    if (followers.has(connection)) return true;
+    followers.add(connection);
+    stream.sendInitialMessage(connection, isCombined, this.hub.updateId);
     return true;
   }
 
@@ -121,35 +124,31 @@ export class BinanceSession implements Session {
   }
 
   message(text: string): void {
-    let request: unknown;
-    try {
-      request = JSON.parse(text);
-    } catch {
-      this.reply({ code: 3, msg: 'Invalid JSON: the message could not be read' });
+    const request = parseJson(text);
+    if (request === undefined) {
+      this.connection.sendJson({ code: 3, msg: 'Invalid JSON: the message could not be read' });
       return;
     }
     if (typeof request !== 'object' || request === null || Array.isArray(request)) {
-      this.reply({ code: 3, msg: 'Invalid JSON: a request must be an object' });
+      this.connection.sendJson({ code: 3, msg: 'Invalid JSON: a request must be an object' });
       return;
     }
     const { method, params, id } = request as { method?: unknown; params?: unknown; id?: unknown };
     if (!isId(id)) {
-      this.reply({ code: 2, msg: 'Invalid request: request ID must be an unsigned integer, a short string or null' });
+      this.connection.sendJson({
+        code: 2,
+        msg: 'Invalid request: request ID must be an unsigned integer, a short string or null',
+      });
       return;
     }
     const response = this.dispatch(method, params);
-    if (response instanceof Promise) void response.then((later) => this.reply({ ...later, id }));
-    else this.reply({ ...response, id });
+    if (response instanceof Promise) void response.then((later) => this.connection.sendJson({ ...later, id }));
+    else this.connection.sendJson({ ...response, id });
   }
 
   end(): void {
     this.ended = true;
-    this.unfollowAll();
-  }
-
-  private unfollowAll(): void {
-    for (const name of this.followed) this.streams.unfollow(name, this.connection);
-    this.followed.clear();
+    this.unsubscribe([...this.followed]);
   }
 
   private dispatch(method: unknown, params: unknown): Response | Promise<Response> {
@@ -237,10 +236,6 @@ export class BinanceSession implements Session {
     if (this.streams.follow(name, this.connection, this.isCombined)) return true;
     this.followed.delete(name);
     return false;
-  }
-
-  private reply(response: object): void {
-    this.connection.send(Buffer.from(JSON.stringify(response)));
   }
 }
 

@@ -53,6 +53,5 @@ export function withTimeUnit(client: Client, request: FastifyRequest): Client {
 const converted = new WeakMap<Buffer, Buffer>();
 
 function rewriteMessage(message: Buffer): Buffer {
-  const result = converted.getOrInsertComputed(message, () => Buffer.from(toMicroseconds(String(message))));
-  return result;
+  return converted.getOrInsertComputed(message, () => Buffer.from(toMicroseconds(String(message))));
 }

@@ -41,7 +41,7 @@ export function orderView(order: Order) {
     status: hasQuoteLeft(order) ? 'EXPIRED' : statusOf(order),
     timeInForce: order.timeInForce,
     type: typeOf(order, hasStop),
-    side: sideName(order.side),
+    side: order.side === BUY ? 'BUY' : 'SELL',
     ...(hasStop && { stopPrice: amountText(tick, extra?.stopPrice ?? 0) }),
     icebergQty: amountText(lot, extra?.displayQuantity ?? 0),
     time: order.createdMs,
@@ -135,8 +135,4 @@ export function typeOf({ type, postOnly }: Pick<Order, 'type' | 'postOnly'>, has
 
 export function modeOf(wanted = 'allow'): string {
   return Object.keys(PREVENTION_MODES).find((mode) => PREVENTION_MODES[mode] === wanted) ?? 'NONE';
-}
-
-function sideName(side: number): 'BUY' | 'SELL' {
-  return side === BUY ? 'BUY' : 'SELL';
 }

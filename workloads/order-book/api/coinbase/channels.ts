@@ -175,7 +175,9 @@ class Product {
   }
 
   follow(channel: Channel, connection: Connection): void {
-    if (!this.followersOf(channel).add(connection)) return;
+    const followers = this.followersOf(channel);
+    if (followers.has(connection)) return;
+    followers.add(connection);
     this.syncTopics();
     if (channel === 'level2' || channel === 'level2_batch') {
       this.topics[channel].sendInitialMessage(connection, this.hub.updateId);
@@ -236,12 +238,9 @@ export class CoinbaseChannels {
   }
 
   product(market: Market): Product {
-    const known = this.products.get(market);
-    if (known !== undefined) return known;
-    const { orders, sequence } = this.exchange;
-    const feed = new OrderFeed(market, (id) => orders.get(id), this.firstSequence, sequence);
-    const product = new Product(this.hub, market, feed);
-    this.products.set(market, product);
-    return product;
+    return this.products.getOrInsertComputed(market, () => {
+      const { orders, sequence } = this.exchange;
+      return new Product(this.hub, market, new OrderFeed(market, (id) => orders.get(id), this.firstSequence, sequence));
+    });
   }
 }

@@ -1,14 +1,11 @@
 import type { Market } from '../../exchange/market.ts';
 import type { Trade } from '../../exchange/trade.ts';
 import { BUY, SELL, type Side } from '../../matching/book.ts';
+import { sideName } from '../rest/views.ts';
 import type { DepthUpdate } from '../streams/depth-feed.ts';
 import { bestLevel, type Level } from '../streams/levels.ts';
 
 // Encodes the messages of Coinbase Exchange's WebSocket feed. Amounts are decimal strings that need no JSON escaping.
-
-export function sideName(side: number): 'buy' | 'sell' {
-  return side === BUY ? 'buy' : 'sell';
-}
 
 export function isoTime(timeMs: number): string {
   return new Date(timeMs).toISOString();

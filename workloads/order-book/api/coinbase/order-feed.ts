@@ -4,7 +4,8 @@ import type { Order } from '../../exchange/order.ts';
 import type { Trade } from '../../exchange/trade.ts';
 import { AUCTION_TRADE } from '../../matching/auction.ts';
 import { BUY, SELL, type Side } from '../../matching/book.ts';
-import { isoTime, sideName } from './encode.ts';
+import { sideName } from '../rest/views.ts';
+import { isoTime } from './encode.ts';
 
 /** An order as it appears in the local order books of the feed's subscribers. */
 interface VisibleOrder {

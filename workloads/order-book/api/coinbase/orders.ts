@@ -1,4 +1,4 @@
-import { CodedError, type ErrorDefinition, keepNumbersAsText, serviceErrors } from '@sluice/kit';
+import { CodedError, keepNumbersAsText, serviceErrors } from '@sluice/kit';
 import type { FastifyInstance } from 'fastify';
 import * as Type from 'typebox';
 import { cancelAll } from '../../admission/cancel-all.ts';
@@ -78,7 +78,7 @@ export function addCoinbaseOrders(app: FastifyInstance, options: CoinbaseOrdersO
     },
     async (request) => {
       const { product_id: product, status = [] } = request.query;
-      if (!status.every((word) => OPEN.has(word))) throw invalid(serviceErrors.invalidRequest, ONLY_OPEN);
+      if (!status.every((word) => OPEN.has(word))) throw new CodedError(serviceErrors.invalidRequest, ONLY_OPEN);
       const owner = account(request);
       const newest = exchange.orders.openIds(owner, product).slice(-MAX_ORDERS).reverse();
       return newest.map((id) => orderView(ownOrder(exchange, owner, id)));
@@ -159,14 +159,18 @@ function findOrder(exchange: Exchange, account: string, id: string): Order {
 function placeBody(body: OrderBody): OrderRequest {
   const { price, size, stop_price: stopPrice, client_oid: clientOrderId, post_only: postOnly } = body;
   if (size === undefined)
-    throw invalid(errors.invalidQuantity, 'size is required. Orders that specify funds instead are not supported.');
+    throw new CodedError(
+      errors.invalidQuantity,
+      'size is required. Orders that specify funds instead are not supported.',
+    );
   const unsupported = UNSUPPORTED.find((name) => isSet(Reflect.get(body, name)));
-  if (unsupported !== undefined) throw invalid(serviceErrors.invalidRequest, `${unsupported} is not supported.`);
+  if (unsupported !== undefined) throw new CodedError(serviceErrors.invalidRequest, `${unsupported} is not supported.`);
   const selfTrade = PREVENTION_MODES[body.stp ?? 'dc'];
-  if (selfTrade === undefined) throw invalid(errors.invalidSelfTrade, 'stp must be "dc", "co", "cn" or "cb".');
+  if (selfTrade === undefined) throw new CodedError(errors.invalidSelfTrade, 'stp must be "dc", "co", "cn" or "cb".');
   const { side, type = 'limit' } = body;
-  if (side !== 'buy' && side !== 'sell') throw invalid(errors.invalidSide, 'side must be "buy" or "sell".');
-  if (type !== 'limit' && type !== 'market') throw invalid(errors.invalidType, 'type must be "limit" or "market".');
+  if (side !== 'buy' && side !== 'sell') throw new CodedError(errors.invalidSide, 'side must be "buy" or "sell".');
+  if (type !== 'limit' && type !== 'market')
+    throw new CodedError(errors.invalidType, 'type must be "limit" or "market".');
   checkStop(body);
   return {
     symbol: body.product_id,
@@ -195,7 +199,7 @@ function checkStop({ stop, stop_price: stopPrice, side }: OrderBody): void {
   if (stop === undefined && stopPrice === undefined) return;
   const expected = side === 'sell' ? 'loss' : 'entry';
   if (stopPrice !== undefined && (stop === undefined || stop === expected)) return;
-  throw invalid(
+  throw new CodedError(
     errors.invalidStop,
     `A ${side} stop order requires stop_price, and stop must be "${expected}" or omitted.`,
   );
@@ -208,7 +212,7 @@ function lifetime({
   const isTimed = timeInForce === 'GTT';
   const span = cancelAfter === undefined || !Object.hasOwn(SPANS, cancelAfter) ? undefined : SPANS[cancelAfter];
   if (isTimed !== (cancelAfter !== undefined) || (isTimed && span === undefined)) {
-    throw invalid(
+    throw new CodedError(
       errors.invalidExpiry,
       'cancel_after must be "min", "hour" or "day" with time_in_force "GTT", and is not allowed otherwise.',
     );
@@ -216,9 +220,5 @@ function lifetime({
   if (span !== undefined) return { timeInForce: 'GTD', lifetime: span };
   if (timeInForce === undefined) return {};
   if (timeInForce === 'GTC' || timeInForce === 'IOC' || timeInForce === 'FOK') return { timeInForce };
-  throw invalid(errors.invalidTimeInForce, 'time_in_force must be "GTC", "GTT", "IOC" or "FOK".');
-}
-
-function invalid(definition: ErrorDefinition, message: string): CodedError {
-  return new CodedError(definition, message);
+  throw new CodedError(errors.invalidTimeInForce, 'time_in_force must be "GTC", "GTT", "IOC" or "FOK".');
 }

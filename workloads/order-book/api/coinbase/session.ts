@@ -1,3 +1,4 @@
+import { parseJson, propertiesOf } from '@sluice/contract';
 import type { Exchange } from '../../exchange/exchange.ts';
 import type { Market } from '../../exchange/market.ts';
 import type { Connection } from '../streams/connection.ts';
@@ -33,11 +34,12 @@ export class CoinbaseSession implements Session {
   }
 
   message(text: string): void {
-    const request = parse(text);
-    if (request === undefined) {
+    const value = parseJson(text);
+    if (typeof value !== 'object' || value === null) {
       this.reject('Failed to parse the message', 'a message must be a JSON object with type, product_ids and channels');
       return;
     }
+    const request = propertiesOf(value);
     const { type } = request;
     if (type !== 'subscribe' && type !== 'unsubscribe') {
       this.reject('Unknown message type', 'type must be "subscribe" or "unsubscribe"');
@@ -107,13 +109,8 @@ export class CoinbaseSession implements Session {
       for (const id of own as readonly unknown[]) {
         const market = typeof id === 'string' ? this.exchange.markets.get(id) : undefined;
         if (market === undefined) return `${shortened(id)} is not a valid product`;
-        if (
-          request.channels === undefined &&
-          type === 'unsubscribe' &&
-          !this.followed.has(keyOf({ channel, market }))
-        ) {
-          continue;
-        }
+        const isImplied = type === 'unsubscribe' && request.channels === undefined;
+        if (isImplied && !this.followed.has(keyOf({ channel, market }))) continue;
         // Each channel is combined with each product, so a 16 KiB message could request a million subscriptions.
         if (wanted.length === this.maxSubscriptions) return this.tooMany();
         wanted.push({ channel, market });
@@ -138,24 +135,14 @@ export class CoinbaseSession implements Session {
         .filter(({ channel }) => channel === name)
         .map(({ market }) => market.config.name),
     }));
-    this.reply({ type: 'subscriptions', channels: channels.filter(({ product_ids: ids }) => ids.length > 0) });
+    this.connection.sendJson({
+      type: 'subscriptions',
+      channels: channels.filter(({ product_ids: ids }) => ids.length > 0),
+    });
   }
 
   private reject(message: string, reason: string): void {
-    this.reply({ type: 'error', message, reason });
-  }
-
-  private reply(response: object): void {
-    this.connection.send(Buffer.from(JSON.stringify(response)));
-  }
-}
-
-function parse(text: string): Record<string, unknown> | undefined {
-  try {
-    const value: unknown = JSON.parse(text);
-    return typeof value === 'object' && value !== null ? (value as Record<string, unknown>) : undefined;
-  } catch {
-    return undefined;
+    this.connection.sendJson({ type: 'error', message, reason });
   }
 }
 

@@ -5,8 +5,9 @@ import type { SelfTrade } from '../../exchange/terms.ts';
 import type { Trade } from '../../exchange/trade.ts';
 import { BUY, CALL, HALTED, SELL } from '../../matching/book.ts';
 import { Reason } from '../../matching/reports.ts';
+import { sideName } from '../rest/views.ts';
 import { assetsOf } from '../streams/assets.ts';
-import { isoTime, sideName } from './encode.ts';
+import { isoTime } from './encode.ts';
 import { fillFeesOf } from './fill-fees.ts';
 
 export const PREVENTION_MODES: Readonly<Record<string, SelfTrade>> = {

@@ -110,8 +110,6 @@ export class NativeSession implements Session, Subscriber {
   }
 
   private send(type: string, fields: object, position = { sequence: this.options.exchange.sequence, index: 0 }): void {
-    this.connection.send(
-      Buffer.from(JSON.stringify({ type, position: formatPosition(position) + this.suffix, ...fields })),
-    );
+    this.connection.sendJson({ type, position: formatPosition(position) + this.suffix, ...fields });
   }
 }

@@ -47,7 +47,7 @@ export function addNativeStream(app: FastifyInstance, options: NativeStreamOptio
     const { account, after, cancelOnDisconnect } = requestOf(request);
     if (cancelOnDisconnect && request.apiKey?.readOnly === true)
       throw new CodedError(errors.readOnlyApiKey, 'A read-only API key cannot request cancel on disconnect.');
-    if (after !== undefined) await reached(after.sequence + Math.sign(after.index), { ...options, barrier });
+    if (after !== undefined) await reached(after.sequence + Math.sign(after.index), options);
     checkResumable(options.streams.feed.open(account).start, after);
   };
   const config = {
@@ -61,8 +61,6 @@ export function addNativeStream(app: FastifyInstance, options: NativeStreamOptio
     connections.open('native', socket, client, (connection) => new NativeSession(options, connection, client, wanted));
   });
 }
-
-async function barrier(): Promise<void> {}
 
 function checkResumable(start: Position, after: Position | undefined): void {
   if (after === undefined || !isBefore(after, start)) return;

@@ -1,9 +1,10 @@
 import { every } from '@sluice/runtime/clock';
 import type { FastifyInstance } from 'fastify';
+import type { LeaderRoute } from '../../members/forwarding/leader-route.ts';
 import type { Position } from '../../publishing/events/account-event.ts';
 import { AccountFeed } from './account-feed.ts';
 import { Canceler, type CancelerOptions } from './canceler.ts';
-import { openPeerChannel, type PeerRoute } from './peers.ts';
+import { openPeerChannel } from './peers.ts';
 import { type Announcement, Presence } from './presence.ts';
 import { type Subscriber, Subscription } from './subscription.ts';
 
@@ -12,7 +13,7 @@ const TICK_MS = 1_000;
 const LEADERLESS_TICKS = 10;
 
 export interface PrivateStreamsOptions extends Omit<CancelerOptions, 'member'> {
-  readonly peers?: PeerRoute | undefined;
+  readonly peers?: LeaderRoute | undefined;
 }
 
 /** The part of the private streams that does not depend on the client's protocol. */

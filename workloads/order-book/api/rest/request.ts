@@ -1,6 +1,6 @@
 import { CodedError, serviceErrors } from '@sluice/kit';
 import * as Type from 'typebox';
-import { accountOfCaller, accountOfName, accountOfSubject } from '../../admission/account.ts';
+import { accountOfName, accountOfSubject } from '../../admission/account.ts';
 import { invalidFieldError } from '../../admission/order-request.ts';
 import type { CommandRequest } from '../commands.ts';
 
@@ -20,7 +20,7 @@ export const accountParameter = Type.String({ minLength: 1, maxLength: 256, desc
 export function accountOf({ caller, headers }: CommandRequest, secured: boolean): string {
   if (!secured) return accountOfName(headers['sluice-account'] ?? 'default');
   if (caller === undefined) throw new Error('a request reached a protected route without an authenticated caller');
-  return accountOfCaller(caller);
+  return accountOfSubject(caller.subject);
 }
 
 /** Returns the account that an administrator names: a token subject or, without authentication, an account name. */

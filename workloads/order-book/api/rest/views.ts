@@ -168,6 +168,6 @@ export function bandView({ lowest, highest }: Book['band'], { tick }: Market): o
   };
 }
 
-function sideName(side: number): 'buy' | 'sell' {
+export function sideName(side: number): 'buy' | 'sell' {
   return side === BUY ? 'buy' : 'sell';
 }

@@ -1,7 +1,8 @@
 import { CodedError } from '@sluice/kit';
-import { accountOfCaller, accountOfName } from '../../admission/account.ts';
+import { accountOfName } from '../../admission/account.ts';
 import { errors } from '../../errors.ts';
 import type { CommandRequest } from '../commands.ts';
+import { accountOf as nativeAccountOf } from '../rest/request.ts';
 
 /**
  * Returns the request's account. With authentication, this is the token's subject. Without it, this is the API key that
@@ -10,11 +11,7 @@ import type { CommandRequest } from '../commands.ts';
  * but cannot add a custom header.
  */
 export function accountOf(request: CommandRequest, isSecured: boolean, keyHeader: string): string {
-  if (isSecured) {
-    if (request.caller === undefined)
-      throw new Error('a request reached a protected route without an authenticated caller');
-    return accountOfCaller(request.caller);
-  }
+  if (isSecured) return nativeAccountOf(request, true);
   const name = request.headers[keyHeader] ?? request.headers['sluice-account'];
   if (name !== undefined) return accountOfName(name);
   throw new CodedError(errors.invalidAccount, `The ${keyHeader} header is required. Set it to the account name.`);

@@ -1,3 +1,4 @@
+import { createRateLimit, type RateLimit } from '@sluice/kit';
 import type { Clock } from '@sluice/runtime/clock';
 
 export interface ConnectionLimits {
@@ -98,14 +99,12 @@ export class Connection {
   /** Whether the client responded to the last ping. */
   isAlive = true;
   private readonly options: ConnectionOptions;
-  private tokens: number;
-  private filledAt: number;
+  private readonly rateLimit: RateLimit;
   private ended = false;
 
   constructor(options: ConnectionOptions) {
     this.options = options;
-    this.tokens = options.limits.messagesPerSecond;
-    this.filledAt = options.clock.monotonic();
+    this.rateLimit = createRateLimit(options.clock, options.limits.messagesPerSecond);
   }
 
   /** The number of bytes buffered for sending to the client. */
@@ -129,22 +128,16 @@ export class Connection {
     onSend(sent.length);
   }
 
+  sendJson(message: object): void {
+    this.send(Buffer.from(JSON.stringify(message)));
+  }
+
   /**
    * Applies the rate limit to an incoming message. If the limit is exceeded, closes the connection and returns false.
    */
   admit(): boolean {
-    if (this.ended) return false;
-    const { clock, limits } = this.options;
-    const now = clock.monotonic();
-    const earned = ((now - this.filledAt) * limits.messagesPerSecond) / 1_000;
-    this.tokens = Math.min(limits.messagesPerSecond, this.tokens + earned);
-    this.filledAt = now;
-    if (this.tokens < 1) {
-      this.end('flood');
-      return false;
-    }
-    this.tokens -= 1;
-    return true;
+    if (this.rateLimit.take('client', 1) === 0) this.end('flood');
+    return this.isOpen;
   }
 
   /** Pings the client, or closes the connection if the client did not respond to the previous ping. */

@@ -1,5 +1,6 @@
 import { CodedError, serviceErrors, type TokenVerifier } from '@sluice/kit';
 import type { Clock } from '@sluice/runtime/clock';
+import { every } from '@sluice/runtime/clock';
 import { type ConnectionActivity, ConnectionLimiter, type LimitedConnection } from '@sluice/runtime/serve';
 import type { Metrics } from '@sluice/runtime/telemetry';
 import type { FastifyRequest } from 'fastify';
@@ -88,7 +89,7 @@ export class Connections {
   private readonly regular: ConnectionLimiter<ConnectionSlot>;
   private readonly anonymous: ConnectionLimiter<ConnectionSlot>;
   private cancelPing: () => void;
-  private cancelCheck: () => void;
+  private readonly cancelCheck: () => void;
   private sentSinceCheck = 0;
   private isStopped = false;
 
@@ -100,7 +101,10 @@ export class Connections {
     this.regular = new ConnectionLimiter(limits);
     this.anonymous = new ConnectionLimiter(limits);
     this.cancelPing = this.schedulePing();
-    this.cancelCheck = this.scheduleCheck();
+    this.cancelCheck = every(clock, CHECK_INTERVAL_MS, () => {
+      this.endUnsubscribed();
+      this.disconnectSlowest();
+    });
     for (const shape of SHAPES) {
       metrics.connections.set({ shape }, 0);
       metrics.messages.inc({ shape }, 0);
@@ -149,7 +153,6 @@ export class Connections {
     // message.
     const messages = metrics.messages.labels({ shape });
     const limiter = client.isAnonymous === true ? this.anonymous : this.regular;
-    let session: Session | undefined;
     const connection: Connection = new Connection({
       clock: this.clock,
       socket,
@@ -164,7 +167,7 @@ export class Connections {
         limiter.delete(place);
         metrics.connections.dec({ shape });
         metrics.closed.inc({ shape, reason });
-        session?.end();
+        place.session?.end();
       },
     });
     const place = new ConnectionSlot(connection, client, this.clock.monotonic());
@@ -175,7 +178,6 @@ export class Connections {
     });
     socket.on('close', () => connection.closed());
     const begun = begin(connection);
-    session = begun;
     place.session = begun;
     // The session's initial messages may already have exceeded the buffer limit and closed the connection.
     if (!connection.isOpen) begun.end();
@@ -205,14 +207,6 @@ export class Connections {
         if (isDue && (connection.isAlive || !wasStalled)) connection.ping();
         void this.checkCredentials(connection, client);
       }
-    });
-  }
-
-  private scheduleCheck(): () => void {
-    return this.clock.setTimer(CHECK_INTERVAL_MS, () => {
-      this.cancelCheck = this.scheduleCheck();
-      this.endUnsubscribed();
-      this.disconnectSlowest();
     });
   }
 

@@ -36,7 +36,7 @@ import { PrivateStreams, type PrivateStreamsOptions } from '../private/private-s
 import { FORM_TYPE } from '../repeatable.ts';
 import type { TimelineOptions } from '../timeline.ts';
 import { CandleFeeds } from './candles/candle-feeds.ts';
-import { CONNECTION_LIMITS, type ConnectionLimits } from './connection.ts';
+import { CONNECTION_LIMITS } from './connection.ts';
 import { Connections } from './connections.ts';
 import { Hub } from './hub.ts';
 import { streamMetrics } from './metrics.ts';
@@ -59,7 +59,6 @@ export interface MarketDataOptions extends TimelineOptions, Pick<PrivateStreamsO
   /** The number from which the sequence numbers of Coinbase feed messages count up (see `CoinbaseChannels`). */
   readonly firstSequence: number;
   readonly history?: HistoryProxy | undefined;
-  readonly limits?: Partial<ConnectionLimits>;
 }
 
 /**
@@ -68,7 +67,7 @@ export interface MarketDataOptions extends TimelineOptions, Pick<PrivateStreamsO
  */
 export function addMarketData(app: FastifyInstance, options: MarketDataOptions): void {
   const { clock, log, registry, exchange, sequencer, auth } = options;
-  const limits = { ...CONNECTION_LIMITS, ...options.limits };
+  const limits = CONNECTION_LIMITS;
   const connections = new Connections({ clock, limits, metrics: createMetrics(streamMetrics, registry), auth });
   const hub = new Hub(clock, log, exchange);
   sequencer.onApplied.add(hub.applied);
@@ -97,39 +96,30 @@ export function addMarketData(app: FastifyInstance, options: MarketDataOptions):
     scope.websocketServer.on('headers', addIgnoredHeader);
     addNativeStream(scope, { ...options, streams, connections });
     scope.register(async (binance) => {
-      addBinance(binance, options, hub, connections, limits.subscriptions);
+      addBinance(binance, options, hub, connections);
       addUserData(binance, { ...options, streams, connections });
     });
-    scope.register(async (coinbase) => addCoinbase(coinbase, options, hub, connections, limits.subscriptions));
+    scope.register(async (coinbase) => addCoinbase(coinbase, options, hub, connections));
   });
 }
 
-function addBinance(
-  app: FastifyInstance,
-  { clock, exchange, listed, gateway, auth, keys, history }: MarketDataOptions,
-  hub: Hub,
-  connections: Connections,
-  maxSubscriptions: number,
-): void {
+function addBinance(app: FastifyInstance, options: MarketDataOptions, hub: Hub, connections: Connections): void {
+  const { clock, exchange, listed, gateway, auth, keys, history } = options;
   const symbols = new BinanceSymbols(exchange, listed);
-  const streams = new BinanceStreams(
-    hub,
-    symbols,
-    maxSubscriptions,
-    new CandleFeeds({ hub, clock, exchange, history }),
-  );
+  const feeds = new CandleFeeds({ hub, clock, exchange, history });
+  const streams = new BinanceStreams(hub, symbols, CONNECTION_LIMITS.subscriptions, feeds);
   acceptFormBodies(app);
   describeRoutes(app, { rejection: binanceRejection });
   app.setErrorHandler((error, request, reply) =>
     sendBinanceError(error instanceof BinanceError ? error : codedErrorOf(error), request, reply),
   );
   addUnsupportedApis(app);
-  const routeOptions = { gateway, exchange, symbols, history, secured: auth !== undefined };
+  const routeOptions = { clock, gateway, exchange, symbols, history, secured: auth !== undefined };
   const api = async (scope: FastifyInstance): Promise<void> => {
-    addMarketRoutes(scope, clock, routeOptions);
+    addMarketRoutes(scope, routeOptions);
     scope.register(async (orders) => {
       describeRoutes(orders, { ...keyHeader('x-mbx-apikey', auth), readsOrders: true });
-      addAccountRoutes(orders, clock, routeOptions);
+      addAccountRoutes(orders, routeOptions);
     });
   };
   app.register(api, { prefix: '/api/v3' });
@@ -164,33 +154,25 @@ function streamNamesOf({ routeOptions, params, query }: FastifyRequest): string[
   return [...new Set(names.split('/'))].filter((name) => !/^\d{0,4}$/.test(name));
 }
 
-function addCoinbase(
-  app: FastifyInstance,
-  { clock, exchange, listed, gateway, auth, keys, firstSequence }: MarketDataOptions,
-  hub: Hub,
-  connections: Connections,
-  maxSubscriptions: number,
-): void {
+function addCoinbase(app: FastifyInstance, options: MarketDataOptions, hub: Hub, connections: Connections): void {
+  const { clock, exchange, listed, gateway, auth, keys, firstSequence } = options;
   const channels = new CoinbaseChannels(hub, exchange, firstSequence);
   describeRoutes(app, { rejection: coinbaseRejection });
   app.setErrorHandler((error, request, reply) => sendCoinbaseError(codedErrorOf(error), request, reply));
   for (const prefix of ['/products', '/orders', '/accounts', '/fills', '/fees', '/profiles']) {
-    app.register(async (scope) => addNotFoundHandler(scope), { prefix });
+    app.register(addNotFoundHandler, { prefix });
   }
   addCoinbaseMarket(app, { clock, exchange, listed, channels });
   app.register(async (orders) => {
     describeRoutes(orders, { ...keyHeader('cb-access-key', auth), readsOrders: true });
     addCoinbaseOrders(orders, { gateway, exchange, secured: auth !== undefined });
   });
-  app.get(
-    '/feed',
-    webSocketRoute('Coinbase-compatible: subscribe to the market data feed over WebSocket', connections),
-    (socket, request) => {
-      connections.open('coinbase', socket, clientOf(request, connections, keys), (connection) => {
-        return new CoinbaseSession(channels, exchange, connection, maxSubscriptions);
-      });
-    },
-  );
+  const route = webSocketRoute('Coinbase-compatible: subscribe to the market data feed over WebSocket', connections);
+  app.get('/feed', route, (socket, request) => {
+    connections.open('coinbase', socket, clientOf(request, connections, keys), (connection) => {
+      return new CoinbaseSession(channels, exchange, connection, CONNECTION_LIMITS.subscriptions);
+    });
+  });
 }
 
 /** Merges `more` into the config of every route of `app`, from which the OpenAPI document is generated. */
@@ -214,7 +196,7 @@ function keyHeader(name: string, auth: TokenVerifier | undefined): FastifyContex
 }
 
 /** Sends 404 responses in Coinbase's error format, because some clients crash on any other format. */
-function addNotFoundHandler(scope: FastifyInstance): void {
+async function addNotFoundHandler(scope: FastifyInstance): Promise<void> {
   scope.setNotFoundHandler((request, reply) => sendCoinbaseError(notFoundError(request), request, reply));
 }
 

@@ -34,36 +34,15 @@ export interface Topic {
 }
 
 /** The connections that subscribe to a topic. Each message is encoded once for all of them. */
-export class Followers {
-  private readonly connections = new Set<Connection>();
-
-  get size(): number {
-    return this.connections.size;
-  }
-
-  /** Adds a subscriber. Returns false if the connection is already subscribed. */
-  add(connection: Connection): boolean {
-    if (this.connections.has(connection)) return false;
-    this.connections.add(connection);
-    return true;
-  }
-
-  delete(connection: Connection): boolean {
-    return this.connections.delete(connection);
-  }
-
-  [Symbol.iterator](): Iterator<Connection> {
-    return this.connections.values();
-  }
-
+export class Followers extends Set<Connection> {
   /** Disconnects all subscribers, because they have missed messages. They reconnect and fetch a new snapshot. */
   drop(): void {
-    for (const connection of [...this.connections]) connection.end('slow');
+    for (const connection of [...this]) connection.end('slow');
   }
 
   publish(text: string): void {
     const message = Buffer.from(text);
     // `send` may drop a connection and remove it from the set, which is safe while iterating over a Set.
-    for (const connection of this.connections) connection.send(message);
+    for (const connection of this) connection.send(message);
   }
 }

@@ -1,3 +1,4 @@
+import type { Socket } from 'node:net';
 import { openLink, PeerAgent, RECEIVED_HEADER, receivedTimeOf } from '@sluice/kit';
 import { every } from '@sluice/runtime/clock';
 import type { FastifyRequest } from 'fastify';
@@ -91,20 +92,14 @@ export class PeerConnections {
     for (const id of others) {
       const link = this.linkTo(id);
       link.keepAlive();
-      if (isHttpRound || !link.isOpen) void this.agent.connect(addressOf(id, this.route), this.readyConnections(id));
+      const ready = link.isOpen ? READY_CONNECTIONS.withLink : READY_CONNECTIONS.withoutLink;
+      if (isHttpRound || !link.isOpen) void this.agent.connect(addressOf(id, this.route), ready);
     }
-  }
-
-  private readyConnections(id: string): number {
-    return this.links.get(id)?.isOpen ? READY_CONNECTIONS.withLink : READY_CONNECTIONS.withoutLink;
   }
 
   private linkTo(id: string): CommandLink {
     const { route, links } = this;
-    const link = links.getOrInsertComputed(
-      id,
-      () => new CommandLink(route.clock, () => openLink(route.keys, addressOf(id, route))),
-    );
-    return link;
+    const open = (): Promise<Socket> => openLink(route.keys, addressOf(id, route));
+    return links.getOrInsertComputed(id, () => new CommandLink(route.clock, open));
   }
 }

@@ -1,7 +1,8 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import * as Type from 'typebox';
+import type { LeaderRoute } from '../../../members/forwarding/leader-route.ts';
 import { type CommandRequest, commandsOf } from '../../commands.ts';
-import { openPeerChannel, type PeerRoute } from '../../private/peers.ts';
+import { openPeerChannel } from '../../private/peers.ts';
 import type { Connection } from '../../streams/connection.ts';
 import type { Connections } from '../../streams/connections.ts';
 import { webSocketRoute } from '../../streams/websocket-route.ts';
@@ -17,7 +18,7 @@ const WS_API_MESSAGES_PER_SECOND = 1_000;
 
 interface UserDataOptions extends Omit<WsApiOptions, 'app' | 'returnRateLimits'> {
   readonly connections: Connections;
-  readonly peers?: PeerRoute | undefined;
+  readonly peers?: LeaderRoute | undefined;
 }
 
 /** Adds Binance's WebSocket API, and the user data stream of a listen key. Both authenticate their clients themselves. */
@@ -92,7 +93,7 @@ function addListenKeys(app: FastifyInstance, options: UserDataOptions): void {
     const isAuthorized = (): boolean => keyId === undefined || keys?.find(keyId) !== undefined;
     const client = withTimeUnit({ address: request.ip, authorization: undefined }, request);
     connections.open('binance', socket, client, (connection) => {
-      const send = (event: object): void => connection.send(Buffer.from(JSON.stringify(event)));
+      const send = (event: object): void => connection.sendJson(event);
       const stream = streams.subscribe(
         userDataSubscriber({ clock, exchange, account, connection, isAuthorized, send }),
       );

@@ -2,7 +2,7 @@ import { CodedError, codedErrorOf, serviceErrors, type TokenVerifier } from '@sl
 import type { Clock } from '@sluice/runtime/clock';
 import type { Logger } from '@sluice/runtime/telemetry';
 import type { FastifyInstance } from 'fastify';
-import { accountOfCaller, accountOfName } from '../../../admission/account.ts';
+import { accountOfName, accountOfSubject } from '../../../admission/account.ts';
 import type { Exchange } from '../../../exchange/exchange.ts';
 import type { KeyVerifier } from '../../keys/key-verifier.ts';
 import type { PrivateStreams } from '../../private/private-streams.ts';
@@ -80,7 +80,7 @@ export class WsApiSession implements Session {
     let { returnRateLimits } = this.options;
     // The book has none of Binance's request weights and order counts, so the list is empty.
     const reply = (response: Response): void =>
-      this.send({ id, ...response, ...(returnRateLimits && { rateLimits: [] }) });
+      this.connection.sendJson({ id, ...response, ...(returnRateLimits && { rateLimits: [] }) });
     try {
       const request = parseRequest(text);
       id = request.id;
@@ -161,7 +161,7 @@ export class WsApiSession implements Session {
     const { auth } = this.options;
     const { authorization } = this.client;
     if (auth !== undefined && authorization !== undefined)
-      return { account: accountOfCaller(await auth.verify(authorization)) };
+      return { account: accountOfSubject((await auth.verify(authorization)).subject) };
     if (auth !== undefined && this.options.keys === undefined)
       throw new CodedError(serviceErrors.unauthenticated, 'This order book requires a token in the upgrade request.');
     throw new BinanceError(-1002, 'The session is not authenticated. Call session.logon first.', { status: 401 });
@@ -222,7 +222,7 @@ export class WsApiSession implements Session {
     const subscriptionId = this.nextSubscription++;
     // The connection may have closed while the request was being authenticated.
     if (!connection.isOpen) return {};
-    const send = (event: object): void => this.send({ subscriptionId, event });
+    const send = (event: object): void => this.connection.sendJson({ subscriptionId, event });
     const isAuthorized = (): boolean => this.isValid(identity);
     const stream = streams.subscribe(userDataSubscriber({ clock, exchange, account, connection, isAuthorized, send }));
     subscriptions.set(subscriptionId, { stream, byLogon });
@@ -238,7 +238,7 @@ export class WsApiSession implements Session {
   private terminate(subscriptionId: number): void {
     this.subscriptions.get(subscriptionId)?.stream.end();
     this.subscriptions.delete(subscriptionId);
-    this.send({ subscriptionId, event: { e: 'eventStreamTerminated', E: this.options.clock.now() } });
+    this.connection.sendJson({ subscriptionId, event: { e: 'eventStreamTerminated', E: this.options.clock.now() } });
   }
 
   private isValid({ keyId }: Identity): boolean {
@@ -250,9 +250,5 @@ export class WsApiSession implements Session {
     if (!isExpected && this.connection.isOpen) this.options.log.error({ err: error }, 'a WebSocket API request failed');
     const { status, body } = binanceRejectionOf(isExpected ? error : codedErrorOf(error));
     return { status, error: body };
-  }
-
-  private send(message: object): void {
-    this.connection.send(Buffer.from(JSON.stringify(message)));
   }
 }
