@@ -1,3 +1,4 @@
+import { parseJson, propertiesOf } from '@sluice/contract';
 import { type ClientCertificate, CodedError, clientCertificateProblem } from '@sluice/kit';
 import { errors } from '../errors.ts';
 import type { BrokerKind } from './broker-url.ts';
@@ -74,13 +75,9 @@ function isNatsCreds(text: string): boolean {
 
 function isNatsJwt(text: string): boolean {
   if (!JWT.test(text)) return false;
-  try {
-    const header = Buffer.from(text.split('.', 1)[0] ?? '', 'base64url').toString('utf8');
-    const { alg } = JSON.parse(header) as { alg?: unknown };
-    return alg === 'ed25519-nkey' || alg === 'ed25519';
-  } catch {
-    return false;
-  }
+  const header = Buffer.from(text.split('.', 1)[0] ?? '', 'base64url').toString('utf8');
+  const { alg } = propertiesOf(parseJson(header));
+  return alg === 'ed25519-nkey' || alg === 'ed25519';
 }
 
 /** Returns the CA bundle if its PEM blocks are all certificates. Otherwise throws SLUICE_PUBLISH_SECRET_FORMAT. */

@@ -1,3 +1,4 @@
+import { parseJson, propertiesOf } from '@sluice/contract';
 import { errors } from '../errors.ts';
 import type { SkippedTrades } from '../exchange/exchange.ts';
 import { foreignStream, type StreamEnd, textOf } from './broker.ts';
@@ -106,14 +107,10 @@ export class TradeFeed implements Feed {
 
   private parse(end: StreamEnd): { lastNumber: number; lastTrade?: PublishedTrade | undefined } {
     if (typeof end === 'number') return { lastNumber: end };
-    try {
-      const { trades, skippedThrough } = JSON.parse(end) as { trades?: unknown; skippedThrough?: unknown };
-      const lastTrade = Array.isArray(trades) ? parseTrade(trades.at(-1)) : undefined;
-      const lastNumber = Number(lastTrade?.number ?? skippedThrough);
-      if (Number.isInteger(lastNumber) && lastNumber > 0) return { lastNumber, lastTrade };
-    } catch {
-      // The message is not a JSON object, which is reported below.
-    }
+    const { trades, skippedThrough } = propertiesOf(parseJson(end));
+    const lastTrade = Array.isArray(trades) ? parseTrade(trades.at(-1)) : undefined;
+    const lastNumber = Number(lastTrade?.number ?? skippedThrough);
+    if (Number.isInteger(lastNumber) && lastNumber > 0) return { lastNumber, lastTrade };
     throw foreignStream(this.options.description, this.content);
   }
 }

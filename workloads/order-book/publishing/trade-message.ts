@@ -1,3 +1,4 @@
+import { propertiesOf } from '@sluice/contract';
 import type { SymbolConfig } from '../exchange/command.ts';
 import { DecimalStep } from '../exchange/decimal.ts';
 import type { RestoreMark } from '../exchange/exchange.ts';
@@ -80,13 +81,7 @@ export function isSameTrade(a: PublishedTrade, b: PublishedTrade): boolean {
 
 /** Returns `value` as a trade, or undefined if it is not a valid trade message. */
 export function parseTrade(value: unknown): PublishedTrade | undefined {
-  if (typeof value !== 'object' || value === null) return undefined;
-  const fields = value as Record<string, unknown>;
-  if (
-    !IDENTITY_FIELDS.every((field) => typeof fields[field] === 'string') ||
-    !/^[1-9]\d{0,15}$/.test(String(fields.number))
-  ) {
-    return undefined;
-  }
-  return fields as unknown as PublishedTrade;
+  const fields = propertiesOf(value);
+  const hasIdentity = IDENTITY_FIELDS.every((field) => typeof fields[field] === 'string');
+  return hasIdentity && /^[1-9]\d{0,15}$/.test(String(fields.number)) ? (value as PublishedTrade) : undefined;
 }

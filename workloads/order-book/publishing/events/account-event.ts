@@ -1,3 +1,4 @@
+import { parseJson, propertiesOf } from '@sluice/contract';
 import type { RestoreView } from '../trade-message.ts';
 
 // The messages of the account event stream. docs/order-book/account-events.asyncapi.yaml describes them for consumers.
@@ -151,11 +152,7 @@ export function sequenceOf(fingerprint = '0'): number {
 
 /** Returns undefined if `text` is not a batch of account events. */
 export function parseBatch(text: string): EventBatch | undefined {
-  try {
-    const batch = JSON.parse(text) as EventBatch;
-    const hasPositions = POSITION.test(batch.after) && POSITION.test(batch.through);
-    return hasPositions && !Number.isNaN(Date.parse(batch.time)) && Array.isArray(batch.events) ? batch : undefined;
-  } catch {
-    return undefined;
-  }
+  const batch = propertiesOf(parseJson(text)) as unknown as EventBatch;
+  const hasPositions = POSITION.test(batch.after) && POSITION.test(batch.through);
+  return hasPositions && !Number.isNaN(Date.parse(batch.time)) && Array.isArray(batch.events) ? batch : undefined;
 }
