@@ -30,8 +30,8 @@ export class BookModel {
   hasHistory = false;
   /** The most recent trades, newest first. */
   readonly prints: Print[] = [];
-  private readonly bids = new Map<string, string>();
-  private readonly asks = new Map<string, string>();
+  private bids = new Map<string, string>();
+  private asks = new Map<string, string>();
   private lastTradeId = 0;
   private updates = 0;
   private trades = 0;
@@ -46,8 +46,8 @@ export class BookModel {
     const message = JSON.parse(text) as FeedMessage;
     switch (message.type) {
       case 'snapshot':
-        this.replace(this.bids, message.bids);
-        this.replace(this.asks, message.asks);
+        this.bids = new Map(message.bids);
+        this.asks = new Map(message.asks);
         this.status = 'live';
         return undefined;
       case 'l2update':
@@ -97,11 +97,6 @@ export class BookModel {
     if (match.type === 'match') this.trades++;
     this.prints.unshift(printOf(match));
     this.prints.length = Math.min(this.prints.length, PRINTS);
-  }
-
-  private replace(levels: Map<string, string>, rows: readonly (readonly [string, string])[]): void {
-    levels.clear();
-    for (const [price, size] of rows) levels.set(price, size);
   }
 
   private change(levels: Map<string, string>, price: string, size: string): void {

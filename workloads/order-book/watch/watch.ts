@@ -1,5 +1,6 @@
 import { CodedError, singleLine, UsageError } from '@sluice/kit';
 import type { Clock } from '@sluice/runtime/clock';
+import { every } from '@sluice/runtime/clock';
 import { errors } from '../errors.ts';
 import { followFeed } from './feed.ts';
 import { BookModel } from './model.ts';
@@ -73,7 +74,6 @@ function watchOnce(options: WatchOptions): Promise<void> {
         output.write(`${render(model, { ...frame, rows: frame.rows - 1 }).join('\n')}\n`);
         done();
       },
-      second: () => undefined,
       end: cancel,
     };
   });
@@ -82,9 +82,7 @@ function watchOnce(options: WatchOptions): Promise<void> {
 function watchLines(options: WatchOptions): Promise<void> {
   const { clock, output } = options;
   return follow(options, (model) => ({
-    change: () => undefined,
     second: () => void output.write(`${summary(model, clock.now())}\n`),
-    end: () => undefined,
   }));
 }
 
@@ -118,10 +116,10 @@ function watchScreen(options: WatchOptions): Promise<void> {
 
 interface Screen {
   /** Called when the model has changed. */
-  change(): void;
+  change?(): void;
   /** Called once a second. */
-  second(): void;
-  end(): void;
+  second?(): void;
+  end?(): void;
 }
 
 /**
@@ -141,27 +139,22 @@ function follow(
       stop();
       cancelSecond();
       signal.removeEventListener('abort', onAbort);
-      screen.end();
+      screen.end?.();
       if (error === undefined) resolve();
       else reject(error);
     };
     const onAbort = (): void => done();
     const screen = show(model, done);
-    let cancelSecond = (): void => undefined;
-    const tick = (): void => {
-      cancelSecond = clock.setTimer(SECOND_MS, () => {
-        tick();
-        model.second();
-        screen.second();
-      });
-    };
-    tick();
+    const cancelSecond = every(clock, SECOND_MS, () => {
+      model.second();
+      screen.second?.();
+    });
     const stop = followFeed({
       clock,
       url,
       token,
       model,
-      onChange: () => screen.change(),
+      onChange: () => screen.change?.(),
       onRejected: (reason) => done(new UsageError(`The order book at ${url} rejected the request: ${reason}`)),
     });
     signal.addEventListener('abort', onAbort);
