@@ -32,12 +32,8 @@ export class TradesTask implements Task {
       if (items.length === 0) return hasMore;
       await database.update(async (writer, current) => {
         await appendTrades(writer, current, items, this.accepted);
-        if (name in current.stops)
-          await saveState(
-            writer,
-            current,
-            withoutStops(current, (task) => task === name),
-          );
+        const resolved = withoutStops(current, (task) => task === name);
+        if (name in current.stops) await saveState(writer, current, resolved);
       });
       this.delivered = items.at(-1)?.row.id ?? 0;
       return hasMore && state.trade_timeline !== AWAITING_EVENTS;

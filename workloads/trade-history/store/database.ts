@@ -11,10 +11,10 @@ import { refuseDependents } from './dependents.ts';
 import { createMissingIndexes, MIGRATIONS } from './migrations.ts';
 import { ensureReplicaIdentity } from './partitions.ts';
 import type { Query } from './query.ts';
-import { COLUMNS, FORMAT, type Rows, type State } from './schema.ts';
+import { FORMAT, type Rows, type State } from './schema.ts';
 
 export interface Writer extends Query {
-  /** Loads rows with COPY. */
+  /** Loads rows with COPY. They must all have the same columns. */
   copy<Table extends keyof Rows>(table: Table, rows: readonly Rows[Table][]): Promise<void>;
 }
 
@@ -160,9 +160,11 @@ export class Database {
       return rows;
     };
     const copy: Writer['copy'] = async (table, rows) => {
-      if (rows.length === 0) return;
-      const sink = client.query(copyFrom(`COPY ${this.schema}.${table} (${COLUMNS[table]}) FROM STDIN`));
-      const text = Readable.from(copyText(COLUMNS[table], rows), { highWaterMark: 1 });
+      const [first] = rows;
+      if (first === undefined) return;
+      const columns = Object.keys(first) as (keyof typeof first & string)[];
+      const sink = client.query(copyFrom(`COPY ${this.schema}.${table} (${columns}) FROM STDIN`));
+      const text = Readable.from(copyText(columns, rows), { highWaterMark: 1 });
       await pipeline(text, sink, { signal: AbortSignal.timeout(timeoutMs) }).catch(fail);
     };
     // A lost connection rejects the query and also emits an event, which would end the process without a listener.

@@ -128,50 +128,6 @@ export const SETTLEMENT_COLUMNS = [
   'fee_account_balance',
 ] as const;
 
-/** The columns of each table, in order. */
-export const COLUMNS: { readonly [Table in keyof Rows]: readonly (keyof Rows[Table] & string)[] } = {
-  trades: [
-    'id',
-    'symbol',
-    'sequence',
-    'price',
-    'quantity',
-    'taker_side',
-    'maker_order_id',
-    'taker_order_id',
-    'time_ms',
-  ],
-  fills: [
-    'id',
-    'account',
-    'symbol',
-    'sequence',
-    'order_id',
-    'side',
-    'liquidity',
-    'price',
-    'quantity',
-    'time_ms',
-    'command',
-    'fee',
-    'fee_asset',
-    ...SETTLEMENT_COLUMNS,
-  ],
-  orders: [
-    'id',
-    'account',
-    'symbol',
-    'order_id',
-    'status',
-    'created_ms',
-    'time_ms',
-    'native',
-    'binance',
-    'command',
-    'client_order_id',
-  ],
-};
-
 export const tradeOfFill = (id: number): number => Math.ceil(id / 2);
 export const lastFillOf = (trade: number): number => trade * 2;
 

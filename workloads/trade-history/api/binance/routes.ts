@@ -51,14 +51,10 @@ export function addBinanceRoutes(app: FastifyInstance, context: RouteContext): v
     if (error instanceof CodedError) logProblem(error, request);
     const code = error instanceof CodedError ? RETRY_CODES.get(error.code) : undefined;
     if (error.code === historyErrors.archived.code)
-      sendBinanceError(new BinanceError(-1130, error.message), request, reply);
-    else if (code === undefined) sendBinanceError(error, request, reply);
-    else
-      sendBinanceError(
-        new BinanceError(code, error.message, { status: error.status }),
-        request,
-        reply.header('retry-after', '1'),
-      );
+      return sendBinanceError(new BinanceError(-1130, error.message), request, reply);
+    if (code === undefined) return sendBinanceError(error, request, reply);
+    reply.header('retry-after', '1');
+    sendBinanceError(new BinanceError(code, error.message, { status: error.status }), request, reply);
   });
   checkRequests(app);
   addAccountRoutes(app, context);

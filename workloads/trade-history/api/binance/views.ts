@@ -38,28 +38,11 @@ export function fillView(fill: FillRow): object {
   };
 }
 
-export function klineView({
-  start_ms,
-  end_ms,
-  open,
-  high,
-  low,
-  close,
-  volume,
-  value,
-  trades,
-  ...taker
-}: Summary): unknown[] {
-  const takerBuys = [taker.taker_buy_volume, taker.taker_buy_value].map((one) => amount(one));
-  return [
-    start_ms,
-    ...[open, high, low, close, volume].map((one) => amount(one)),
-    end_ms - 1,
-    amount(value),
-    trades,
-    ...takerBuys,
-    '0',
-  ];
+export function klineView(candle: Summary): unknown[] {
+  const prices = [candle.open, candle.high, candle.low, candle.close].map((one) => amount(one));
+  const takerBuys = [candle.taker_buy_volume, candle.taker_buy_value].map((one) => amount(one));
+  const { start_ms, end_ms, volume, value, trades } = candle;
+  return [start_ms, ...prices, amount(volume), end_ms - 1, amount(value), trades, ...takerBuys, '0'];
 }
 
 export function tickerView(

@@ -2,10 +2,9 @@ import { CodedError, serviceErrors } from '@sluice/kit';
 import type { FastifyReply } from 'fastify';
 import * as Type from 'typebox';
 import { type PageRequest, readPage } from '../../store/pages.ts';
-import type { Query } from '../../store/query.ts';
 import type { Rows } from '../../store/schema.ts';
-import type { Status } from '../../store/status.ts';
 import { MAX_LIMIT } from '../context.ts';
+import type { Snapshot } from '../freshness.ts';
 import { checkBoundary, storedRange } from '../listing.ts';
 import { cursorPattern, formatCursor, parseCursor } from './cursor.ts';
 
@@ -60,12 +59,9 @@ export function rangeOf(query: PageQuery): { startMs: number | undefined; endMs:
 
 /** Reads one page. A request with a time range is sorted by time, so that the range limits the index scan. */
 export async function readNativePage<Table extends keyof Rows>(
-  query: Query,
-  {
-    status,
-    reply,
-    ...request
-  }: Pick<PageRequest<Table>, 'table' | 'where' | 'filter' | 'orderBy'> & { status: Status; reply: FastifyReply },
+  { query, status }: Snapshot,
+  reply: FastifyReply,
+  request: Pick<PageRequest<Table>, 'table' | 'where' | 'filter' | 'orderBy'>,
   parameters: PageQuery,
 ): Promise<{ rows: Rows[Table][]; cursor: string | undefined; hasMore: boolean; archivedBefore: string | undefined }> {
   const { limit, order, cursor } = parameters;

@@ -55,15 +55,11 @@ export function addAccountRoutes(app: FastifyInstance, context: RouteContext): v
     route("List the account's fills", accountParameters, { fills: Type.Array(views.fillSchema), ...pageFields }),
     async (request, reply) => {
       await using history = await snapshot(request, reply, 'account');
-      const { query, status, freshness } = history;
       const where = await conditionsOf(history, request);
       const orderBy = request.query.symbol === undefined ? 'id' : 'sequence';
-      const { rows, ...page } = await readNativePage<'fills'>(
-        query,
-        { status, where, reply, table: 'fills', orderBy },
-        request.query,
-      );
-      return { fills: rows.map(views.fillView), ...page, ...freshness };
+      const listing = { table: 'fills', where, orderBy } as const;
+      const { rows, ...page } = await readNativePage<'fills'>(history, reply, listing, request.query);
+      return { fills: rows.map(views.fillView), ...page, ...history.freshness };
     },
   );
 
@@ -79,21 +75,10 @@ export function addAccountRoutes(app: FastifyInstance, context: RouteContext): v
     ),
     async (request, reply) => {
       await using history = await snapshot(request, reply, 'account');
-      const { query, status, freshness } = history;
-      const where = await conditionsOf(history, request);
-      const { rows, ...page } = await readNativePage<'orders'>(
-        query,
-        {
-          status,
-          reply,
-          table: 'orders',
-          where: [...where, ['status', '=', request.query.status]],
-          filter: IS_CLOSED,
-          orderBy: 'id',
-        },
-        request.query,
-      );
-      return { orders: rows.map(nativeOrder), ...page, ...freshness };
+      const where = [...(await conditionsOf(history, request)), ['status', '=', request.query.status]] as const;
+      const listing = { table: 'orders', where, filter: IS_CLOSED, orderBy: 'id' } as const;
+      const { rows, ...page } = await readNativePage<'orders'>(history, reply, listing, request.query);
+      return { orders: rows.map(nativeOrder), ...page, ...history.freshness };
     },
   );
 
@@ -138,14 +123,10 @@ export function addMarketRoutes(app: FastifyInstance, { snapshot, clock }: Route
     ),
     async (request, reply) => {
       await using history = await snapshot(request, reply, 'market');
-      const { query, status, freshness } = history;
-      const where: Condition<'trades'>[] = [['symbol', '=', (await findSymbol(history, request.query.symbol)).name]];
-      const { rows, ...page } = await readNativePage(
-        query,
-        { status, reply, table: 'trades', where, orderBy: 'sequence' },
-        request.query,
-      );
-      return { trades: rows.map(views.tradeView), ...page, ...freshness };
+      const { name } = await findSymbol(history, request.query.symbol);
+      const listing = { table: 'trades', where: [['symbol', '=', name]], orderBy: 'sequence' } as const;
+      const { rows, ...page } = await readNativePage(history, reply, listing, request.query);
+      return { trades: rows.map(views.tradeView), ...page, ...history.freshness };
     },
   );
 

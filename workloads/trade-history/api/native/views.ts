@@ -71,13 +71,8 @@ export const positionSchema = Type.Object({
   soldValue: text('The total received, in the quote asset, before fees.'),
 });
 
-export function positionView({
-  symbol,
-  bought,
-  sold,
-  bought_value,
-  sold_value,
-}: Position): Type.Static<typeof positionSchema> {
+export function positionView(position: Position): Type.Static<typeof positionSchema> {
+  const { symbol, bought, sold, bought_value, sold_value } = position;
   return {
     symbol,
     quantity: subtractDecimals(bought, sold),
@@ -100,17 +95,8 @@ export const candleSchema = Type.Object({
   trades: Type.Integer({ description: 'The number of trades.' }),
 });
 
-export function candleView({
-  start_ms,
-  end_ms,
-  open,
-  high,
-  low,
-  close,
-  volume,
-  value,
-  trades,
-}: Summary): Type.Static<typeof candleSchema> {
+export function candleView(candle: Summary): Type.Static<typeof candleSchema> {
+  const { start_ms, end_ms, open, high, low, close, volume, value, trades } = candle;
   return { startTime: timeOf(start_ms), endTime: timeOf(end_ms), open, high, low, close, volume, value, trades };
 }
 
@@ -164,14 +150,8 @@ export const statusSchema = Type.Object({
   ),
 });
 
-export function statusView({
-  id,
-  last,
-  lastFillTrade,
-  sequence,
-  gaps,
-  restores,
-}: Status): Type.Static<typeof statusSchema> {
+export function statusView(status: Status): Type.Static<typeof statusSchema> {
+  const { id, last, lastFillTrade, sequence, gaps, restores } = status;
   return {
     id,
     lastTrade: `${last.trades}`,
