@@ -56,131 +56,98 @@ export function bookCommand(version: string): Command {
     'sluice-orderbook',
     'Runs a price-time-priority order book. Every order is written to disk before it is acknowledged.',
     version,
-  )
-    .addOption(
-      option(
-        '--symbols <file>',
-        'YAML file with the list of symbols; required',
-        bookVariables.symbols,
-      ).makeOptionMandatory(),
+  );
+  const options = [
+    option(
+      '--symbols <file>',
+      'YAML file with the list of symbols; required',
+      bookVariables.symbols,
+    ).makeOptionMandatory(),
+    option('--data <folder>', 'directory for the journal and snapshots', variables.data).default('./data'),
+    adminSocketOption(),
+    portOption('--binary-port', 'port for the high-throughput binary protocol', bookVariables.binaryPort),
+    option(
+      '--max-pending <number>',
+      'maximum number of commands waiting to be written to the journal',
+      bookVariables.maxPending,
     )
-    .addOption(option('--data <folder>', 'directory for the journal and snapshots', variables.data).default('./data'))
-    .addOption(adminSocketOption())
-    .addOption(portOption('--binary-port', 'port for the high-throughput binary protocol', bookVariables.binaryPort))
-    .addOption(
-      option(
-        '--max-pending <number>',
-        'maximum number of commands waiting to be written to the journal',
-        bookVariables.maxPending,
-      )
-        .default(10_000)
-        .argParser(integer(1, 1_000_000)),
+      .default(10_000)
+      .argParser(integer(1, 1_000_000)),
+    option(
+      '--max-open-orders <number>',
+      'maximum number of open orders across all accounts; 250,000 use 65 MB, or 120 MB with non-numeric client order IDs',
+      bookVariables.maxOpenOrders,
     )
-    .addOption(
-      option(
-        '--max-open-orders <number>',
-        'maximum number of open orders across all accounts; 250,000 use 65 MB, or 120 MB with non-numeric client order IDs',
-        bookVariables.maxOpenOrders,
-      )
-        .default(250_000)
-        .argParser(integer(1, 10_000_000)),
+      .default(250_000)
+      .argParser(integer(1, 10_000_000)),
+    option(
+      '--snapshot-every <number>',
+      'number of commands (or trades, if there are more) between snapshots, which shorten the replay at startup',
+      bookVariables.snapshotEvery,
     )
-    .addOption(
-      option(
-        '--snapshot-every <number>',
-        'number of commands (or trades, if there are more) between snapshots, which shorten the replay at startup',
-        bookVariables.snapshotEvery,
-      )
-        .default(SNAPSHOT_EVERY)
-        .argParser(integer(1, 1_000_000_000)),
-    )
-    .addOption(
-      option(
-        '--log-socket <path>',
-        'Unix socket of the Raft sidecar (order-book-log) of a replicated order book; if unset, runs standalone with a journal in --data',
-        bookVariables.logSocket,
-      ),
-    )
-    .addOption(
-      option(
-        '--keys <folder>',
-        'in Kubernetes: directory for the key with which this member authenticates to the other members',
-        bookVariables.keys,
-      ),
-    )
-    .addOption(
-      option(
-        '--members-domain <name>',
-        'in Kubernetes: DNS domain that is appended to a member name to form its address',
-        bookVariables.membersDomain,
-      ),
-    )
-    .addOption(
-      option(
-        '--region <name>',
-        "in Kubernetes: region of this pod's node, used to spread voting members across regions",
-        bookVariables.region,
-      ),
-    )
-    .addOption(
-      option(
-        '--lease <name>',
-        'in Kubernetes: name of the Lease in which the order book reports its status',
-        bookVariables.lease,
-      ),
-    )
-    .addOption(option('--namespace <name>', 'namespace of the Lease', variables.podNamespace))
-    .addOption(option('--pod <name>', 'name of this pod', variables.podName))
-    .addOption(
-      option(
-        '--api-key-secret <file>',
-        'file with at least 32 random bytes from which API keys are derived; enables API keys, and requires authentication',
-        apiKeyVariables.secret,
-      ),
-    )
-    .addOption(
-      toggle(
-        '--public-market-data',
-        'serve market data without a token or an API key',
-        apiKeyVariables.publicMarketData,
-      ),
-    )
-    .addOption(
-      toggle(
-        '--web-page',
-        'serve a web page for trading at / (default: only for a standalone order book on loopback)',
-        WEB_PAGE_VARIABLE,
-      ),
-    )
-    .addOption(accessLogOption())
-    .addOption(logLevelOption('warn'));
-  return addAuthOptions(
-    addTlsOptions(addBackupOptions(addHistoryOptions(addPublishOptions(addListenOptions(command))))),
-  ).addHelpText(
+      .default(SNAPSHOT_EVERY)
+      .argParser(integer(1, 1_000_000_000)),
+    option(
+      '--log-socket <path>',
+      'Unix socket of the Raft sidecar (order-book-log) of a replicated order book; if unset, runs standalone with a journal in --data',
+      bookVariables.logSocket,
+    ),
+    option(
+      '--keys <folder>',
+      'in Kubernetes: directory for the key with which this member authenticates to the other members',
+      bookVariables.keys,
+    ),
+    option(
+      '--members-domain <name>',
+      'in Kubernetes: DNS domain that is appended to a member name to form its address',
+      bookVariables.membersDomain,
+    ),
+    option(
+      '--region <name>',
+      "in Kubernetes: region of this pod's node, used to spread voting members across regions",
+      bookVariables.region,
+    ),
+    option(
+      '--lease <name>',
+      'in Kubernetes: name of the Lease in which the order book reports its status',
+      bookVariables.lease,
+    ),
+    option('--namespace <name>', 'namespace of the Lease', variables.podNamespace),
+    option('--pod <name>', 'name of this pod', variables.podName),
+    option(
+      '--api-key-secret <file>',
+      'file with at least 32 random bytes from which API keys are derived; enables API keys, and requires authentication',
+      apiKeyVariables.secret,
+    ),
+    toggle('--public-market-data', 'serve market data without a token or an API key', apiKeyVariables.publicMarketData),
+    toggle(
+      '--web-page',
+      'serve a web page for trading at / (default: only for a standalone order book on loopback)',
+      WEB_PAGE_VARIABLE,
+    ),
+    accessLogOption(),
+    logLevelOption('warn'),
+  ];
+  for (const one of options) command.addOption(one);
+  addPublishOptions(addListenOptions(command));
+  const historyOptions = [
+    option(
+      '--history-url <url>',
+      'URL of "sluice-history serve", whose routes this server forwards',
+      historyVariables.url,
+    ),
+    option('--history-ca <pem>', 'CA certificates that verify the history, as PEM text', historyVariables.ca),
+    toggle(
+      '--history-allow-plaintext',
+      'allow http:// for a host other than loopback',
+      historyVariables.allowPlaintext,
+    ),
+  ];
+  for (const one of historyOptions) command.addOption(one);
+  return addAuthOptions(addTlsOptions(addBackupOptions(command))).addHelpText(
     'after',
     '\nTo watch a running order book in the terminal: sluice-orderbook watch --help\nTo send a request to its admin socket: sluice-orderbook admin --help',
   );
-}
-
-function addHistoryOptions(command: Command): Command {
-  return command
-    .addOption(
-      option(
-        '--history-url <url>',
-        'URL of "sluice-history serve", whose routes this server forwards',
-        historyVariables.url,
-      ),
-    )
-    .addOption(
-      option('--history-ca <pem>', 'CA certificates that verify the history, as PEM text', historyVariables.ca),
-    )
-    .addOption(
-      toggle(
-        '--history-allow-plaintext',
-        'allow http:// for a host other than loopback',
-        historyVariables.allowPlaintext,
-      ),
-    );
 }
 
 /** Returns undefined without `--history-url`. Throws UsageError. */

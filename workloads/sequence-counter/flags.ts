@@ -48,70 +48,55 @@ Example:
 
 /** Without `actions`, the command only parses its arguments. */
 export function counterCommand(version: string, actions?: Actions): Command {
-  const command = createCommand('sluice-counter', 'Issues unique sequence numbers over HTTP.', version)
-    .addOption(
-      option(
-        '--data <folder>',
-        'run standalone and store the ledger (the durable counter state) in this directory',
-        variables.data,
-      ),
-    )
-    .addOption(
-      option(
-        '--ledger <address>',
-        'run standalone and store the ledger in PostgreSQL (postgres://…), where several processes can share it',
-        counterVariables.ledger,
-      ),
-    )
-    .addOption(
-      new Option('--ledger-name <name>', 'with --ledger: name of the ledger in the database').default('default'),
-    )
-    .addOption(
-      new Option(
-        '--new-ledger',
-        'create a ledger that starts from the beginning; use it only once: with --ledger on the first start, or with --data to start over after the ledger was deleted',
-      ).default(false),
-    )
-    .option(
+  const command = createCommand('sluice-counter', 'Issues unique sequence numbers over HTTP.', version);
+  const options = [
+    option(
+      '--data <folder>',
+      'run standalone and store the ledger (the durable counter state) in this directory',
+      variables.data,
+    ),
+    option(
+      '--ledger <address>',
+      'run standalone and store the ledger in PostgreSQL (postgres://…), where several processes can share it',
+      counterVariables.ledger,
+    ),
+    new Option('--ledger-name <name>', 'with --ledger: name of the ledger in the database').default('default'),
+    new Option(
+      '--new-ledger',
+      'create a ledger that starts from the beginning; use it only once: with --ledger on the first start, or with --data to start over after the ledger was deleted',
+    ).default(false),
+    new Option(
       '--state-dir <folder>',
       'with --data or --ledger: keep a copy of the high-water marks here to detect a restored or deleted ledger (default: $XDG_STATE_HOME/sluice-counter or ~/.local/state/sluice-counter)',
-    )
-    .option('--no-state-dir', 'keep no such copy, and accept that a restored ledger can repeat numbers')
-    .addOption(
-      option(
-        '--config <file>',
-        'run as a SequenceCounter replica, with this configuration file from the operator',
-        counterVariables.config,
-      ),
-    )
-    .addOption(
-      new Option('--kubeconfig <file>', 'with --config: kubeconfig file to use when running outside the cluster'),
-    )
-    .addOption(
-      option(
-        '--pod-ip <address>',
-        'with --config: IP address that other replicas use to connect to this one',
-        variables.podIp,
-      ).default('127.0.0.1'),
-    )
-    .addOption(
-      portOption(
-        '--peer-port',
-        'with --config: port for connections from other replicas',
-        counterVariables.peerPort,
-        PEER_PORT,
-      ),
-    )
-    .addOption(new Option('--counter <name...>', 'names of the counters to serve').default(['default']))
-    .addOption(
-      new Option(
-        '--manifest <file>',
-        'with --data or --ledger: SequenceCounter manifest that specifies the counters and their ordering',
-      ).conflicts(['counter', 'config']),
-    )
-    .addOption(accessLogOption())
-    .addOption(logLevelOption())
-    .action((flags: Flags) => actions?.serve(flags));
+    ),
+    new Option('--no-state-dir', 'keep no such copy, and accept that a restored ledger can repeat numbers'),
+    option(
+      '--config <file>',
+      'run as a SequenceCounter replica, with this configuration file from the operator',
+      counterVariables.config,
+    ),
+    new Option('--kubeconfig <file>', 'with --config: kubeconfig file to use when running outside the cluster'),
+    option(
+      '--pod-ip <address>',
+      'with --config: IP address that other replicas use to connect to this one',
+      variables.podIp,
+    ).default('127.0.0.1'),
+    portOption(
+      '--peer-port',
+      'with --config: port for connections from other replicas',
+      counterVariables.peerPort,
+      PEER_PORT,
+    ),
+    new Option('--counter <name...>', 'names of the counters to serve').default(['default']),
+    new Option(
+      '--manifest <file>',
+      'with --data or --ledger: SequenceCounter manifest that specifies the counters and their ordering',
+    ).conflicts(['counter', 'config']),
+    accessLogOption(),
+    logLevelOption(),
+  ];
+  for (const one of options) command.addOption(one);
+  command.action((flags: Flags) => actions?.serve(flags));
   command
     .command('advance')
     .description(
