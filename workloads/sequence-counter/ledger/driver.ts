@@ -1,11 +1,12 @@
 import type { Clock } from '@sluice/runtime/clock';
-import { deadlineSignal, KubeApiError, unlessAborted } from '@sluice/runtime/kube';
+import { KubeApiError, unlessAborted } from '@sluice/runtime/kube';
 import type { Logger } from '@sluice/runtime/telemetry';
 import type { Allocator, AllocatorAction, TakeResult } from '../core/allocator.ts';
 import type { Claim } from '../core/claim.ts';
 import type { BatchState } from '../core/confirmations.ts';
 import type { Instant } from '../core/lease-clock.ts';
 import { LedgerRefused } from '../core/regression-check.ts';
+import { withDeadline } from './deadline.ts';
 import { type Ledger, LedgerConflict, LedgerInUse } from './ledger.ts';
 import type { Witness } from './witness.ts';
 
@@ -134,24 +135,18 @@ export class Driver {
 
   private async claim(claim: Claim): Promise<void> {
     const { allocator, clock, log, witness, timeoutMs } = this.options;
-    const deadline = deadlineSignal(clock, {
-      signal: undefined,
-      timeoutMs: timeoutMs * FLOOR_CALLS,
-      what: "the replicas' Leases",
-    });
+    const limit = { signal: undefined, timeoutMs: timeoutMs * FLOOR_CALLS, what: "the replicas' Leases" };
     try {
-      const others = witness && (await unlessAborted(witness.claim(claim.after, deadline.signal), deadline.signal));
+      const others = witness && (await withDeadline(clock, limit, (signal) => witness.claim(claim.after, signal)));
       allocator.claimDone(claim, others ?? new Map(), this.now());
     } catch (error) {
       log.warn({ err: error }, 'Cannot record the reserved numbers in the Lease of this replica. Retrying.');
       allocator.claimFailed(claim, this.now());
-    } finally {
-      deadline.dispose();
     }
   }
 
   private async perform(action: Extract<AllocatorAction, { kind: 'read' | 'write' }>): Promise<void> {
-    const { ledger, clock, onCall } = this.options;
+    const { clock, onCall } = this.options;
     const timeoutMs = this.options.timeoutMs * (action.kind === 'read' && action.withFloor ? FLOOR_CALLS : 1);
     const timeout = new AbortController();
     const startedAt = clock.monotonic();
@@ -160,9 +155,7 @@ export class Driver {
     );
     try {
       const outcome =
-        action.kind === 'read'
-          ? await this.read(ledger, action, timeout.signal)
-          : await this.write(ledger, action, timeout.signal);
+        action.kind === 'read' ? await this.read(action, timeout.signal) : await this.write(action, timeout.signal);
       // A write clears a read error too, because a `Strict` holder may never read again.
       if (outcome !== 'unknown') this.readError = undefined;
       if (outcome !== 'unknown' && action.kind === 'write') this.writeError = undefined;
@@ -172,12 +165,8 @@ export class Driver {
     }
   }
 
-  private async read(
-    ledger: Ledger,
-    { withFloor }: AllocatorAction & { kind: 'read' },
-    signal: AbortSignal,
-  ): Promise<CallOutcome> {
-    const { allocator, log } = this.options;
+  private async read({ withFloor }: AllocatorAction & { kind: 'read' }, signal: AbortSignal): Promise<CallOutcome> {
+    const { allocator, ledger, log } = this.options;
     try {
       // Read the externally recorded high-water marks (the floor) first. They lag behind the ledger, so a ledger that
       // is read later is below them only after a rollback.
@@ -216,11 +205,10 @@ export class Driver {
   }
 
   private async write(
-    ledger: Ledger,
     { record, over }: AllocatorAction & { kind: 'write' },
     signal: AbortSignal,
   ): Promise<CallOutcome> {
-    const { allocator, log } = this.options;
+    const { allocator, ledger, log } = this.options;
     try {
       const version = await unlessAborted(ledger.write(record, over, signal), signal);
       allocator.writeDone(version, this.now());

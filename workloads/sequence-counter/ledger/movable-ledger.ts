@@ -1,6 +1,5 @@
 import { HOME } from '@sluice/contract';
 import type { Clock } from '@sluice/runtime/clock';
-import { deadlineSignal, unlessAborted } from '@sluice/runtime/kube';
 import {
   advancedBy,
   type Copy,
@@ -14,6 +13,7 @@ import {
 import { CLOSED_FORMAT, type LedgerRecord, marksOf } from '../core/record.ts';
 import { type Floor, LedgerRefused, type LedgerSnapshot } from '../core/regression-check.ts';
 import { highestMarks } from '../core/value.ts';
+import { withDeadline } from './deadline.ts';
 import { type ExternalLedgerStore, ExternalStoreError, type Ledger, LedgerConflict } from './ledger.ts';
 
 /** The copy of the ledger in the Kubernetes API, which also specifies the store that the ledger should be in. */
@@ -230,30 +230,17 @@ export class MovableLedger implements Ledger {
 
   private async callExternalStore<T>(signal: AbortSignal, call: (signal: AbortSignal) => Promise<T>): Promise<T> {
     const { clock, place } = this.options;
-    const limited = deadlineSignal(clock, { signal, timeoutMs: EXTERNAL_TIMEOUT_MS, what: place });
     try {
-      return await unlessAborted(call(limited.signal), limited.signal);
+      return await withDeadline(clock, { signal, timeoutMs: EXTERNAL_TIMEOUT_MS, what: place }, call);
     } catch (error) {
       if (error instanceof LedgerConflict) throw error;
       throw new ExternalStoreError(error instanceof Error ? error.message : String(error), { cause: error });
-    } finally {
-      limited.dispose();
     }
   }
 
-  private async bestEffort<T>(signal: AbortSignal, work: (signal: AbortSignal) => Promise<T>): Promise<T | undefined> {
-    const brief = deadlineSignal(this.options.clock, {
-      signal,
-      timeoutMs: BEST_EFFORT_MS,
-      what: 'a best-effort ledger store call',
-    });
-    try {
-      return await unlessAborted(work(brief.signal), brief.signal);
-    } catch {
-      return undefined;
-    } finally {
-      brief.dispose();
-    }
+  private bestEffort<T>(signal: AbortSignal, work: (signal: AbortSignal) => Promise<T>): Promise<T | undefined> {
+    const limit = { signal, timeoutMs: BEST_EFFORT_MS, what: 'a best-effort ledger store call' };
+    return withDeadline(this.options.clock, limit, work).catch(() => undefined);
   }
 }
 

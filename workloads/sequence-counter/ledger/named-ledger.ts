@@ -1,10 +1,11 @@
 import { type NotReadyReason, STORE_KEY_PATTERN } from '@sluice/contract';
 import type { Clock } from '@sluice/runtime/clock';
-import { deadlineSignal, unlessAborted } from '@sluice/runtime/kube';
+import { unlessAborted } from '@sluice/runtime/kube';
 import type { Logger } from '@sluice/runtime/telemetry';
 import { chooseStart, type EarlierLedger, isUnplaced } from '../core/ledger-name.ts';
 import { CLOSED_FORMAT } from '../core/record.ts';
 import { LedgerRefused, type LedgerSnapshot } from '../core/regression-check.ts';
+import { withDeadline } from './deadline.ts';
 import type { LeaseLedger } from './lease-ledger.ts';
 import { type ExternalLedgerStore, ExternalStoreError, LedgerConflict, LedgerInUse } from './ledger.ts';
 import { LedgerUse, sideRecord } from './ledger-use.ts';
@@ -171,13 +172,9 @@ export class NamedLedger {
     foundVersion?: string,
   ): Promise<string | undefined> {
     const { clock, place } = this.options;
-    const limited = deadlineSignal(clock, { signal, timeoutMs: USE_TIMEOUT_MS, what: place });
-    try {
-      const call = this.useOf(key).hold({ user, fixedSettings, foundVersion }, limited.signal);
-      return await unlessAborted(call, limited.signal).catch(rethrowAsStoreError);
-    } finally {
-      limited.dispose();
-    }
+    const use = this.useOf(key);
+    const call = (limited: AbortSignal) => use.hold({ user, fixedSettings, foundVersion }, limited);
+    return withDeadline(clock, { signal, timeoutMs: USE_TIMEOUT_MS, what: place }, call).catch(rethrowAsStoreError);
   }
 
   private useOf(key: string): LedgerUse {

@@ -1,7 +1,7 @@
 import type { NotReadyReason } from '@sluice/contract';
 import { type Clock, pause, type Random } from '@sluice/runtime/clock';
-import { deadlineSignal, unlessAborted } from '@sluice/runtime/kube';
 import type { AllocatorView } from '../core/allocator.ts';
+import { withDeadline } from './deadline.ts';
 import { ExternalStoreError } from './ledger.ts';
 import type { MovableLedger } from './movable-ledger.ts';
 import type { NamedLedger } from './named-ledger.ts';
@@ -62,14 +62,12 @@ export async function runReportLoop(options: ReportLoopOptions, signal: AbortSig
  * replica was faster, and the API server is monitored elsewhere.
  */
 async function tend(clock: Clock, ledger: MovableLedger, signal: AbortSignal): Promise<string | undefined> {
-  const step = deadlineSignal(clock, { signal, timeoutMs: TEND_TIMEOUT_MS, what: 'the ledger migration check' });
+  const limit = { signal, timeoutMs: TEND_TIMEOUT_MS, what: 'the ledger migration check' };
   try {
-    await unlessAborted(ledger.tend(step.signal), step.signal);
+    await withDeadline(clock, limit, (limited) => ledger.tend(limited));
     return undefined;
   } catch (error) {
     return error instanceof ExternalStoreError ? error.message : undefined;
-  } finally {
-    step.dispose();
   }
 }
 
