@@ -1,6 +1,6 @@
 import { alignUp, MAX_VALUE, type NumberFormat, type SeriesSettings } from '@sluice/contract';
 import type { Cycle } from './cycle.ts';
-import { larger, type Marks, type Range } from './value.ts';
+import { larger, type Marks, parseValue, type Range } from './value.ts';
 
 /**
  * The replicas that may replace an unresponsive holder after one lease duration. All others must wait for the record's
@@ -44,6 +44,11 @@ export interface CounterMark {
    * reservation by any process claims these values, so they are used only once.
    */
   readonly rest?: bigint;
+}
+
+/** Parses the stored form of a mark. Throws a RangeError unless its parts are decimal numbers. */
+export function parseMark(high: string, rest: string | undefined): CounterMark {
+  return { high: parseValue(high), ...(rest !== undefined && { rest: parseValue(rest) }) };
 }
 
 /** The holder's TLS address for other replicas, and the SHA-256 hash of its public key. */

@@ -1,12 +1,12 @@
 import { randomUUID } from 'node:crypto';
-import { accessSync, constants, existsSync, linkSync, mkdirSync, statSync, unlinkSync } from 'node:fs';
+import { accessSync, constants, existsSync, linkSync, mkdirSync, rmSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { paddedValue } from '@sluice/contract';
 import { CodedError, createdDirectories } from '@sluice/kit';
 import { syncDirectoryBlocking } from '@sluice/kit/sync-directory';
 import { trackFile } from '@sluice/kit/track-file';
-import { type CounterConfig, type Definition, emptyRecord, type LedgerRecord } from '../core/record.ts';
+import { type CounterConfig, type Definition, emptyRecord, type LedgerRecord, parseMark } from '../core/record.ts';
 import { LedgerRefused } from '../core/regression-check.ts';
 import { parseValue } from '../core/value.ts';
 import { counterErrors } from '../errors.ts';
@@ -113,24 +113,23 @@ export function hasFileLedger(folder: string): boolean {
 function createLedger(path: string, record: LedgerRecord): void {
   const draft = `${path}.${randomUUID()}.new`;
   try {
-    const database = new DatabaseSync(draft);
-    try {
-      database.exec(`${DURABLE_COMMITS} BEGIN EXCLUSIVE;`);
-      database.exec(SCHEMA);
-      database.prepare('INSERT INTO ledger VALUES (1, ?, 0, ?, ?, ?, ?, ?)').run(...columnsOf(randomUUID(), record));
-      saveMarks(database, record);
-      saveDefaultCounter(database, record.defaultCounter);
-      database.exec('COMMIT');
-    } finally {
-      database.close();
-    }
+    writeDraft(draft, record);
     linkSync(draft, path);
   } catch (error) {
     // If another process created the ledger first, use that one.
     if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
   } finally {
-    if (existsSync(draft)) unlinkSync(draft);
+    rmSync(draft, { force: true });
   }
+}
+
+function writeDraft(path: string, record: LedgerRecord): void {
+  using database = new DatabaseSync(path);
+  database.exec(`${DURABLE_COMMITS} BEGIN EXCLUSIVE; ${SCHEMA}`);
+  database.prepare('INSERT INTO ledger VALUES (1, ?, 0, ?, ?, ?, ?, ?)').run(randomUUID(), ...columnsOf(record));
+  saveMarks(database, record);
+  saveDefaultCounter(database, record.defaultCounter);
+  database.exec('COMMIT');
 }
 
 function openLedger(path: string): DatabaseSync {
@@ -171,12 +170,7 @@ function readSnapshot(database: DatabaseSync) {
     holder: row.holder,
     leaseMs: row.lease_ms,
     nonce: row.nonce,
-    marks: new Map(
-      marks.map(({ name, high, rest }) => [
-        name,
-        { high: parseValue(high), ...(rest !== null && { rest: parseValue(rest) }) },
-      ]),
-    ),
+    marks: new Map(marks.map(({ name, high, rest }) => [name, parseMark(high, rest ?? undefined)])),
     ...(definitions !== undefined && { definitions }),
     ...(defaultCounter !== undefined && { defaultCounter }),
   };
@@ -213,13 +207,12 @@ export function saveDefaultCounter(database: DatabaseSync, name: string | undefi
 function writeRecord(database: DatabaseSync, record: LedgerRecord, version: number, id: string): string {
   database.exec('BEGIN EXCLUSIVE');
   try {
-    const { formatVersion, epoch, holder, leaseMs, nonce } = record;
     const { changes } = database
       .prepare(
         `UPDATE ledger SET version = version + 1, format_version = ?, epoch = ?, holder = ?, lease_ms = ?, nonce = ?
          WHERE version = ? AND id = ?`,
       )
-      .run(formatVersion, paddedValue(epoch), holder, leaseMs, nonce, version, id);
+      .run(...columnsOf(record), version, id);
     if (changes !== 1) throw new LedgerConflict(`the ledger is no longer at version ${version}`);
     saveMarks(database, record);
     saveDefinitions(database, record);
@@ -232,8 +225,8 @@ function writeRecord(database: DatabaseSync, record: LedgerRecord, version: numb
   return String(version + 1);
 }
 
-function columnsOf(id: string, { formatVersion, epoch, holder, leaseMs, nonce }: LedgerRecord) {
-  return [id, formatVersion, paddedValue(epoch), holder, leaseMs, nonce] as const;
+function columnsOf({ formatVersion, epoch, holder, leaseMs, nonce }: LedgerRecord) {
+  return [formatVersion, paddedValue(epoch), holder, leaseMs, nonce] as const;
 }
 
 function saveMarks(database: DatabaseSync, { marks }: LedgerRecord): void {

@@ -1,6 +1,6 @@
 import { HIGH_PREFIX, ledgerKeys, paddedValue, REST_PREFIX } from '@sluice/contract';
 import type { Lease } from '@sluice/runtime/kube';
-import type { CounterMark, LedgerRecord, Roster } from '../core/record.ts';
+import { type CounterMark, type LedgerRecord, parseMark, type Roster } from '../core/record.ts';
 import { parseValue } from '../core/value.ts';
 
 // Converts between a ledger record and a Lease. Metadata that other clients add to the Lease is preserved.
@@ -21,8 +21,7 @@ export function recordOf(lease: Lease): LedgerRecord {
   for (const [key, text] of Object.entries(annotations)) {
     if (!key.startsWith(HIGH_PREFIX)) continue;
     const name = key.slice(HIGH_PREFIX.length);
-    const rest = annotations[REST_PREFIX + name];
-    marks.set(name, { high: parseValue(text), ...(rest !== undefined && { rest: parseValue(rest) }) });
+    marks.set(name, parseMark(text, annotations[REST_PREFIX + name]));
   }
   return {
     formatVersion: Number(parseValue(required(annotations, ledgerKeys.format))),

@@ -1,21 +1,13 @@
 import { paddedValue } from '@sluice/contract';
-import type { Definition, HolderEndpoint, LedgerRecord } from '../core/record.ts';
+import { type LedgerRecord, parseMark } from '../core/record.ts';
 import { parseValue } from '../core/value.ts';
 
 /**
  * A ledger record as a JSON document. 64-bit values are strings, because JSON numbers cannot represent them exactly.
  */
-interface Document {
-  readonly formatVersion: number;
+interface Document extends Omit<LedgerRecord, 'epoch' | 'marks'> {
   readonly epoch: string;
-  readonly holder: string;
-  readonly leaseMs: number;
-  readonly nonce: string;
   readonly marks: Readonly<Record<string, { readonly high: string; readonly rest?: string }>>;
-  readonly endpoint?: HolderEndpoint;
-  readonly moves?: number;
-  readonly successor?: string;
-  readonly definitions?: readonly Definition[];
 }
 
 export function recordText({ epoch, marks, ...others }: LedgerRecord): string {
@@ -35,10 +27,7 @@ export function recordText({ epoch, marks, ...others }: LedgerRecord): string {
 /** Parses a record. Throws on invalid input, because guessing could issue duplicate numbers. */
 export function recordFrom(text: string): LedgerRecord {
   const { epoch, marks, ...rest } = JSON.parse(text) as Document;
-  const known = Object.entries(marks).map(([name, mark]) => {
-    const high = parseValue(mark.high);
-    return [name, { high, ...(mark.rest !== undefined && { rest: parseValue(mark.rest) }) }] as const;
-  });
+  const known = Object.entries(marks).map(([name, mark]) => [name, parseMark(mark.high, mark.rest)] as const);
   if (known.length === 0) throw new RangeError('The stored ledger record has no high-water marks.');
   return { ...rest, epoch: parseValue(epoch), marks: new Map(known) };
 }

@@ -152,12 +152,8 @@ function indexIn(directory: string): Omit<LocationIndex, 'defaultCounterOf'> {
 }
 
 function withDatabase<T>(path: string, body: (database: DatabaseSync) => T): T {
-  const database = new DatabaseSync(path, { timeout: LOCK_TIMEOUT_MS });
-  try {
-    return body(database);
-  } finally {
-    database.close();
-  }
+  using database = new DatabaseSync(path, { timeout: LOCK_TIMEOUT_MS });
+  return body(database);
 }
 
 /** Returns the format version of a state file, or 0 before its first commit. Throws if the version is too new. */
