@@ -1,4 +1,4 @@
-import type { Clock } from '@sluice/runtime/clock';
+import { type Clock, every } from '@sluice/runtime/clock';
 import type { Allocator } from '../core/allocator.ts';
 import { HEARTBEAT_MS } from '../core/roster.ts';
 import type { Driver } from '../ledger/driver.ts';
@@ -10,14 +10,11 @@ export function startHeartbeats(
   { allocator, driver }: { readonly allocator: Allocator; readonly driver: Driver },
   server: Pick<PeerServer, 'peers' | 'sendHeartbeat'>,
 ): () => void {
-  let cancel = clock.setTimer(HEARTBEAT_MS, beat);
-  function beat(): void {
-    cancel = clock.setTimer(HEARTBEAT_MS, beat);
+  return every(clock, HEARTBEAT_MS, () => {
     const sentAt = driver.now();
     const heartbeat = allocator.heartbeat(server.peers, sentAt);
     if (heartbeat === undefined) return;
     server.sendHeartbeat({ ...heartbeat, sentAt });
     driver.advance();
-  }
-  return () => cancel();
+  });
 }

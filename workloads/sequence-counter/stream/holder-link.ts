@@ -1,12 +1,11 @@
 import { connect, type TLSSocket } from 'node:tls';
-import { createFrameDecoder, encodeFrame, type ProcessKey, pinOfPeer } from '@sluice/kit';
+import { encodeFrame, type ProcessKey, pinOfPeer } from '@sluice/kit';
 import type { Clock } from '@sluice/runtime/clock';
 import type { Logger } from '@sluice/runtime/telemetry';
 import { podOf } from '../core/identity.ts';
 import type { HolderEndpoint } from '../core/record.ts';
 import type { Heartbeat } from '../core/roster.ts';
-import type { Grant } from '../core/value.ts';
-import { splitRanges } from '../core/value.ts';
+import { type Grant, splitRanges } from '../core/value.ts';
 import type { RemoteSource } from '../gateway/dispenser.ts';
 import {
   decodeGrant,
@@ -16,6 +15,7 @@ import {
   isReleased,
   type NumberRequests,
   type NumberResponse,
+  onMessages,
   PROTOCOL,
   type PromiseMessage,
 } from './messages.ts';
@@ -155,14 +155,7 @@ export class HolderLink implements RemoteSource {
       const hello: Hello = { hello: { pod: podOf(identity), protocol: PROTOCOL, identity } };
       socket.write(encodeFrame(hello));
     });
-    const decode = createFrameDecoder((message) => this.receive(socket, message));
-    socket.on('data', (chunk: Buffer) => {
-      try {
-        decode(chunk);
-      } catch {
-        socket.destroy();
-      }
-    });
+    onMessages(socket, (message) => this.receive(socket, message));
     socket.on('error', (error) =>
       log.debug({ err: error }, 'The connection to the replica that holds the lease failed.'),
     );

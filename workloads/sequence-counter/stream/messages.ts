@@ -1,10 +1,10 @@
-import { CodedError } from '@sluice/kit';
+import type { Socket } from 'node:net';
+import { CodedError, createFrameDecoder } from '@sluice/kit';
 import { Ajv } from 'ajv';
 import * as Type from 'typebox';
 import type { Instant } from '../core/lease-clock.ts';
 import type { Heartbeat } from '../core/roster.ts';
-import type { Grant } from '../core/value.ts';
-import { parseValue } from '../core/value.ts';
+import { type Grant, parseValue } from '../core/value.ts';
 import { counterErrors } from '../errors.ts';
 
 // The version of the protocol between replicas. A peer with another version is rejected, and its requests wait.
@@ -58,6 +58,18 @@ export const isNumberResponses = ajv.compile<NumberResponses>(responsesSchema);
 export const isHeartbeat = ajv.compile<HeartbeatMessage>(heartbeatSchema);
 export const isPromise = ajv.compile<PromiseMessage>(promiseSchema);
 export const isReleased = ajv.compile<Released>(releasedSchema);
+
+/** Calls `take` for each message on the socket, and closes the connection on an invalid frame. */
+export function onMessages(socket: Socket, take: (message: unknown) => void): void {
+  const decode = createFrameDecoder(take);
+  socket.on('data', (chunk: Buffer) => {
+    try {
+      decode(chunk);
+    } catch {
+      socket.destroy();
+    }
+  });
+}
 
 export function encodeGrant(grant: Grant | undefined): NumberResponse {
   if (grant === undefined) return null;

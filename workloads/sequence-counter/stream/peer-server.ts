@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import { createServer, type TLSSocket } from 'node:tls';
-import { createFrameDecoder, encodeFrame, listen, type ProcessKey, pinOfPeer } from '@sluice/kit';
+import { encodeFrame, listen, type ProcessKey, pinOfPeer } from '@sluice/kit';
 import type { Clock } from '@sluice/runtime/clock';
 import type { CloseReason } from '@sluice/runtime/serve';
 import type { Logger } from '@sluice/runtime/telemetry';
@@ -16,6 +16,7 @@ import {
   isPromise,
   type NumberRequests,
   type NumberResponses,
+  onMessages,
   PROTOCOL,
   type Released,
 } from './messages.ts';
@@ -151,18 +152,6 @@ export function createPeerServer(options: PeerServerOptions): PeerServer {
 function keepIn<S extends Socket>(sockets: Set<S>, socket: S): void {
   sockets.add(socket);
   socket.on('close', () => sockets.delete(socket));
-}
-
-/** Calls `take` for each message on the socket, and closes the connection on an invalid frame. */
-function onMessages(socket: Socket, take: (message: unknown) => void): void {
-  const decode = createFrameDecoder(take);
-  socket.on('data', (chunk: Buffer) => {
-    try {
-      decode(chunk);
-    } catch {
-      socket.destroy();
-    }
-  });
 }
 
 /** Authenticates a peer by its hello message and certificate, and resolves to its identity or pod name. */
