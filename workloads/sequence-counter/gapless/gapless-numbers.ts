@@ -127,11 +127,7 @@ export class GaplessNumbers {
    * SLUICE_LEDGER_LATER_VERSION, SLUICE_LEDGER_REGRESSED, SLUICE_NO_NUMBERS (after the timeout) or SLUICE_OVERLOADED.
    */
   submit<Given extends Operation>(operation: Given): Promise<Results[Given['kind']]> {
-    return this.enqueue(operation) as Promise<Results[Given['kind']]>;
-  }
-
-  private enqueue(operation: Operation): Promise<Results[Operation['kind']]> {
-    return new Promise((resolve, reject) => {
+    return new Promise<Results[Operation['kind']]>((resolve, reject) => {
       const { clock, timeoutMs, maxWaiting } = this.options;
       if (this.waiters.size >= maxWaiting) {
         reject(rejections.overloaded(maxWaiting));
@@ -153,7 +149,7 @@ export class GaplessNumbers {
       const waiter: Waiter = { operation, resolve: settled(resolve), reject: settled(reject) };
       this.waiters.add(waiter);
       this.wake();
-    });
+    }) as Promise<Results[Given['kind']]>;
   }
 
   async close(): Promise<void> {

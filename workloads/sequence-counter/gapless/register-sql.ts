@@ -148,51 +148,29 @@ export class RegisterSql {
   }
 
   private insertEntries(entries: readonly NumberEntry[], { hasPart, hasResponse }: Layout): string {
-    const column = (type: string, select: (entry: NumberEntry) => string | undefined): string =>
-      arrayOf(entries.map(select), type);
-    const columns = new Map([
-      ['counter', column('text', seriesId)],
-      ['number', column('bigint', ({ number }) => String(number))],
-      ['request', column('text', ({ subject, key }) => this.requestText(subject, key))],
-      ['state', column('text', ({ state }) => state)],
-      ['note', column('text', ({ note }) => note)],
-    ]);
-    if (hasPart)
-      columns.set(
-        'part',
-        column('int', ({ part }) => String(part)),
-      );
+    const columns = new Map<string, string>();
+    const add = (name: string, type: string, select: (entry: NumberEntry) => string | undefined): void => {
+      columns.set(name, arrayOf(entries.map(select), type));
+    };
+    add('counter', 'text', seriesId);
+    add('number', 'bigint', ({ number }) => String(number));
+    add('request', 'text', ({ subject, key }) => this.requestText(subject, key));
+    add('state', 'text', ({ state }) => state);
+    add('note', 'text', ({ note }) => note);
+    if (hasPart) add('part', 'int', ({ part }) => String(part));
     if (hasResponse) {
-      columns.set(
-        'text',
-        column('text', ({ response }) => response?.text),
-      );
-      columns.set(
-        'step',
-        column('int', ({ response }) => response?.step.toString()),
-      );
-      columns.set(
-        'epoch',
-        column('numeric', ({ response }) => response?.epoch.toString()),
-      );
+      add('text', 'text', ({ response }) => response?.text);
+      add('step', 'int', ({ response }) => response?.step.toString());
+      add('epoch', 'numeric', ({ response }) => response?.epoch.toString());
     }
     return `INSERT INTO ${this.numbers} (ledger, ${[...columns.keys()]})
       SELECT ${escapeLiteral(this.ledger)}, entries.* FROM written, unnest(${[...columns.values()]}) AS entries`;
   }
 
   private upsertSeries(series: Changes['series']): string {
-    const states = [...series.values()];
-    const columns = [
-      arrayOf([...series.keys()]),
-      arrayOf(
-        states.map(({ next }) => String(next)),
-        'numeric',
-      ),
-      arrayOf(
-        states.map(({ isRetired }) => String(isRetired)),
-        'boolean',
-      ),
-    ];
+    const next = Array.from(series.values(), (state) => String(state.next));
+    const retired = Array.from(series.values(), (state) => String(state.isRetired));
+    const columns = [arrayOf([...series.keys()]), arrayOf(next, 'numeric'), arrayOf(retired, 'boolean')];
     return `INSERT INTO ${this.series} (ledger, counter, next, retired)
       SELECT ${escapeLiteral(this.ledger)}, states.* FROM written, unnest(${columns}) AS states
       ON CONFLICT (ledger, counter) DO UPDATE SET next = excluded.next, retired = excluded.retired`;
