@@ -79,7 +79,7 @@ function createResponseBatcher(): () => Promise<void> {
 
 /** Assembles one replica. Nothing runs until `listen` is called. */
 export function createCounterService(options: CounterServiceOptions): CounterService {
-  const { version, log, counters, certificate, tracing, hosts } = options;
+  const { log, counters, certificate, tracing, hosts } = options;
   const registry = createRegistry();
   const health = createHealth();
   const metrics = createMetrics(counterMetrics, registry);
@@ -92,18 +92,7 @@ export function createCounterService(options: CounterServiceOptions): CounterSer
   const claims = counters.flatMap(({ series }) => series?.parts.flatMap(({ claim }) => claim ?? []) ?? []);
   const auth = options.auth && createTokenVerifier({ config: options.auth.jwt, registry, claims });
   const accessLog = options.accessLog === true ? new AccessLog(log, systemClock) : undefined;
-  const app = createService({
-    name: 'Sluice sequence counter',
-    version,
-    log,
-    accessLog,
-    tracing,
-    registry,
-    health,
-    auth,
-    hosts,
-    certificate,
-  });
+  const app = createService({ ...options, name: 'Sluice sequence counter', accessLog, registry, health, auth });
   addCounterRoutes(app, {
     counters,
     defaultCounter: options.defaultCounter,

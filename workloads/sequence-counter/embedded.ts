@@ -1,7 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import {
-  type AccessFlags,
   type CertificateFiles,
   CodedError,
   checkPorts,
@@ -18,6 +17,7 @@ import type { CounterConfig } from './core/record.ts';
 import type { LedgerSnapshot } from './core/regression-check.ts';
 import { createCounterService } from './counter-service.ts';
 import { rejections } from './errors.ts';
+import type { Flags } from './flags.ts';
 import { hasFileLedger, openFileLedger } from './ledger/file-ledger.ts';
 import { type LedgerStore, readExisting } from './ledger/ledger.ts';
 import { openPostgresLedger, unusableDatabase } from './ledger/postgres-ledger.ts';
@@ -44,20 +44,12 @@ interface FolderStore {
 /** The location of the ledger: a folder that only this process uses, or a database shared with other processes. */
 export type EmbeddedStore = FolderStore | { readonly url: string; readonly name: string; readonly isNew: boolean };
 
-export interface EmbeddedOptions extends AccessFlags {
+export interface EmbeddedOptions extends Omit<Flags, 'manifest'> {
   readonly version: string;
   readonly store: EmbeddedStore;
-  /** Where a copy of the high-water marks is kept. False keeps none, and the default is the user's state directory. */
-  readonly stateDir?: string | false;
-  /** Names of the counters. */
-  readonly counter: readonly string[];
   /** Replaces `counter`. The other options take precedence over it. */
   readonly manifest?: Manifest | undefined;
-  readonly port: number;
-  readonly adminPort?: number;
   readonly tls: CertificateFiles | undefined;
-  readonly logLevel?: string;
-  readonly accessLog?: boolean;
 }
 
 /**

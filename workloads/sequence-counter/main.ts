@@ -24,17 +24,9 @@ async function serve(flags: Flags): Promise<void> {
       'Specify exactly one of --data <folder> or --ledger <address> to run standalone, or --config <file> to run as a replica in a cluster.',
     );
   }
-  const host = await listenHost(flags.host);
-  if (config !== undefined) await startReplica({ ...flags, host, version, configFile: config, tls });
-  else
-    await startEmbedded({
-      ...flags,
-      host,
-      version,
-      store: storeOf(flags),
-      manifest: await manifestOf(flags),
-      tls,
-    });
+  const options = { ...flags, host: await listenHost(flags.host), version, tls };
+  if (config !== undefined) await startReplica({ ...options, configFile: config });
+  else await startEmbedded({ ...options, store: storeOf(flags), manifest: await manifestOf(flags) });
 }
 
 async function advance(flags: Flags, targets: readonly string[]): Promise<void> {

@@ -122,15 +122,8 @@ function openExternalLedger(
   { clock, log, openStore }: ReplicaEnvironment,
 ): { readonly ledger: MovableLedger; readonly named: NamedLedger } {
   const { place, ledger: key, ledgerName: name = defaultName } = store;
-  const named = new NamedLedger({
-    clock,
-    log,
-    lease,
-    place,
-    name,
-    key,
-    open: (ledger) => openStore({ ...store, ledger }),
-  });
+  const open = (ledger: string): ExternalLedgerStore => openStore({ ...store, ledger });
+  const named = new NamedLedger({ clock, log, lease, place, name, key, open });
   const { home, away } = named;
   const ledger = new MovableLedger({
     clock,

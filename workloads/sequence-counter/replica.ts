@@ -1,7 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { paddedValue, variables } from '@sluice/contract';
 import {
-  type AccessFlags,
   type CertificateFiles,
   installShutdown,
   openServerCertificate,
@@ -17,23 +16,16 @@ import { createLogger, type Logger } from '@sluice/runtime/telemetry';
 import { startActivityReporter } from './activity-reporter.ts';
 import { type Identity, identityText } from './core/identity.ts';
 import { type CounterService, createCounterService } from './counter-service.ts';
+import type { Flags } from './flags.ts';
 import { createPostgresRegister } from './gapless/postgres-register.ts';
 import { openStore, postgresUrlIn } from './ledger/stores.ts';
 import { type ReplicaConfig, readReplicaConfig } from './replica-config.ts';
 import { assembleReplica } from './replica-source.ts';
 import { startPeers } from './stream/peers.ts';
 
-export interface ReplicaOptions extends AccessFlags {
+export interface ReplicaOptions extends Flags {
   readonly version: string;
   readonly configFile: string;
-  readonly kubeconfig?: string;
-  readonly port: number;
-  readonly adminPort?: number;
-  readonly peerPort: number;
-  /** The IP address at which other replicas reach this one. */
-  readonly podIp: string;
-  readonly logLevel?: string;
-  readonly accessLog?: boolean;
   readonly tls: CertificateFiles | undefined;
 }
 

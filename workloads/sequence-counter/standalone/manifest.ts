@@ -117,12 +117,9 @@ export function checkManifest(manifest: Manifest, has: Readonly<Record<'fileLedg
       `--ledger cannot provide ordering ${ordering}: set spec.ordering to Unique or Gapless, or use --data`,
     );
   }
-  if (
-    !has.auth &&
-    (numbersPerSecondPerSubject !== undefined || counters.some(({ subjects }) => subjects !== undefined))
-  ) {
-    throw new UsageError('subjects and limits require spec.auth.jwt or --auth-issuer');
-  }
+  const isRestricted =
+    numbersPerSecondPerSubject !== undefined || counters.some(({ subjects }) => subjects !== undefined);
+  if (!has.auth && isRestricted) throw new UsageError('subjects and limits require spec.auth.jwt or --auth-issuer');
   const needsTokens = ({ administrators, series }: CounterConfig): boolean =>
     administrators !== undefined || series?.parts.some(({ claim }) => claim !== undefined) === true;
   if (!has.auth && counters.some(needsTokens)) {
