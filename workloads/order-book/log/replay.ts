@@ -1,8 +1,7 @@
 import type { CodedError } from '@sluice/kit';
 import { ByteReader } from '../exchange/bytes.ts';
 import { readCommand, readRecords } from '../exchange/command.ts';
-import type { CreateListeners } from '../exchange/exchange.ts';
-import { Exchange } from '../exchange/exchange.ts';
+import { type CreateListeners, Exchange } from '../exchange/exchange.ts';
 import type { Disk } from './journal/disk.ts';
 import type { Frame } from './journal/frame.ts';
 import { type JournalFound, type ReadOptions, readJournal } from './journal/journal-reader.ts';

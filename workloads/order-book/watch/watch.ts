@@ -1,6 +1,5 @@
 import { CodedError, singleLine, UsageError } from '@sluice/kit';
-import type { Clock } from '@sluice/runtime/clock';
-import { every } from '@sluice/runtime/clock';
+import { type Clock, every } from '@sluice/runtime/clock';
 import { errors } from '../errors.ts';
 import { followFeed } from './feed.ts';
 import { BookModel } from './model.ts';

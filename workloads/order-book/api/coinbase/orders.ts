@@ -8,8 +8,7 @@ import { found, marketOf, ownOrder } from '../../admission/rejections.ts';
 import { errors } from '../../errors.ts';
 import type { Exchange } from '../../exchange/exchange.ts';
 import type { Order } from '../../exchange/order.ts';
-import type { CommandRequest } from '../commands.ts';
-import { commandsOf } from '../commands.ts';
+import { type CommandRequest, commandsOf } from '../commands.ts';
 import { accountOf, optionalAccountOf } from '../streams/account.ts';
 import { orderView, PREVENTION_MODES } from './views.ts';
 

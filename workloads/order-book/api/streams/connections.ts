@@ -1,6 +1,5 @@
 import { CodedError, serviceErrors, type TokenVerifier } from '@sluice/kit';
-import type { Clock } from '@sluice/runtime/clock';
-import { every } from '@sluice/runtime/clock';
+import { type Clock, every } from '@sluice/runtime/clock';
 import { type ConnectionActivity, ConnectionLimiter, type LimitedConnection } from '@sluice/runtime/serve';
 import type { Metrics } from '@sluice/runtime/telemetry';
 import type { FastifyRequest } from 'fastify';

@@ -10,8 +10,7 @@ import {
   writeSync,
 } from 'node:fs';
 import { syncDirectoryBlocking } from '@sluice/kit/sync-directory';
-import type { Disk, DiskFile } from './disk.ts';
-import { FILE_MODE, OPEN_OR_CREATE } from './disk.ts';
+import { type Disk, type DiskFile, FILE_MODE, OPEN_OR_CREATE } from './disk.ts';
 
 /** A Disk that uses synchronous file system calls, for dedicated worker threads. */
 export const blockingDisk: Disk = {
