@@ -131,7 +131,7 @@ func runObserve(arguments []string) error {
 	if err := parse(flags, arguments); err != nil {
 		return err
 	}
-	o.ports = ports
+	o.ports, o.podUID = ports, readSettings(filepath.Dir(os.Args[0]))[podUIDVariable]
 	return observe(o)
 }
 

@@ -34,6 +34,8 @@ type observeOptions struct {
 	messagePath string
 	app         process
 	liveAddress string
+	// podUID authorizes requests to the live address. If it is empty, all are refused.
+	podUID string
 	// grace is the app's own grace period, or zero if it is unknown.
 	grace time.Duration
 	// ready is called after the observer has counted the open connections for the first time.
@@ -46,7 +48,7 @@ func observe(o observeOptions) error {
 	log := reportFile{path: o.messagePath}
 	state, _, _ := log.read()
 	if o.liveAddress != "" {
-		go keepServing(o.liveAddress, log)
+		go keepServing(o, log)
 	}
 	if o.grace == 0 || !o.app.isOwnContainer() {
 		return observeShutdown(o)
@@ -59,11 +61,11 @@ func observe(o observeOptions) error {
 }
 
 // keepServing takes over the live port when the preStop hook has exited, so that the operator sees the drain's end.
-func keepServing(address string, log reportFile) {
+func keepServing(o observeOptions, log reportFile) {
 	var page *live
 	for ; ; time.Sleep(pollInterval) {
 		if page == nil {
-			page, _ = serveLive(address, "")
+			page, _ = serveLive(o.liveAddress, o.podUID)
 		}
 		if state, found, _ := log.read(); found && page != nil {
 			if data, err := state.encode(); err == nil {

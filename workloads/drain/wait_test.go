@@ -373,3 +373,37 @@ sys.stdin.readline()`)
 		t.Errorf("a killed app closed its connections, says %+v", r)
 	}
 }
+
+func TestTheObserverServesTheReportOnlyToRequestsWithThePodsUID(t *testing.T) {
+	folder := t.TempDir()
+	t.Setenv(podUIDVariable, "1-2")
+	if err := install(folder); err != nil {
+		t.Fatal(err)
+	}
+	address := listen(t, "127.0.0.1:0")
+	free := address.Addr().String()
+	address.Close()
+	listener := listen(t, "127.0.0.1:0")
+	connectFrom(t, fromMesh, "127.0.0.1", listener)
+	state, _ := report{SluiceDrain: reportFormat, Phase: phaseHanded, StartedAt: time.Now(), Open: 1}.encode()
+	agent := exec.Command(filepath.Join(folder, "drain"), "observe", "--port", itoa(int(portOf(listener.Addr()))),
+		"--message", messageFile(t, string(state)), "--live", free, "--process", itoa(os.Getpid()))
+	if err := agent.Start(); err != nil {
+		t.Fatal(err)
+	}
+	defer agent.Wait()
+	defer agent.Process.Kill()
+	showsReport := func(path string) bool {
+		answer, err := http.Get("http://" + free + path)
+		if err != nil {
+			return false
+		}
+		defer answer.Body.Close()
+		var r report
+		return json.NewDecoder(answer.Body).Decode(&r) == nil && r.Phase == phaseHanded
+	}
+	eventually(t, "the end of the drain is shown", func() bool { return showsReport("/1-2") })
+	if showsReport("/1-3") || showsReport("/") {
+		t.Error("the report is shown without the pod's UID")
+	}
+}
