@@ -56,23 +56,11 @@ func (d *diag) close() { syscall.Close(d.socket) }
 
 func (d *diag) name() string { return "netlink" }
 
+// sample requests all ports and filters them in user space, because a kernel-side filter would save copying only if
+// most connections were on other ports.
 func (d *diag) sample(ports []uint16) ([]conn, error) {
 	var found []conn
-	for _, family := range []uint8{syscall.AF_INET, syscall.AF_INET6} {
-		conns, err := d.dump(family, ports)
-		if err != nil {
-			return nil, err
-		}
-		found = append(found, conns...)
-	}
-	return found, nil
-}
-
-// dump lists the connections of one address family. It requests all ports and filters them in user space, because a
-// kernel-side filter would save copying only if most connections were on other ports.
-func (d *diag) dump(family uint8, ports []uint16) ([]conn, error) {
-	var found []conn
-	err := d.each(family, countedStates, func(socket []byte) {
+	err := d.each(countedStates, func(socket []byte) {
 		if c, ok := parseDiag(socket); ok && hasPort(ports, c.local.Port()) {
 			found = append(found, c)
 		}
@@ -83,21 +71,23 @@ func (d *diag) dump(family uint8, ports []uint16) ([]conn, error) {
 // listening is cheap because the kernel keeps listening sockets in a separate table.
 func (d *diag) listening() ([]uint16, error) {
 	var found []uint16
-	for _, family := range []uint8{syscall.AF_INET, syscall.AF_INET6} {
-		err := d.each(family, 1<<stateListen, func(socket []byte) {
-			if len(socket) >= messageLength && socket[1] == stateListen {
-				found = append(found, binary.BigEndian.Uint16(socket[4:]))
-			}
-		})
-		if err != nil {
-			return nil, err
+	err := d.each(1<<stateListen, func(socket []byte) {
+		if len(socket) >= messageLength && socket[1] == stateListen {
+			found = append(found, binary.BigEndian.Uint16(socket[4:]))
 		}
-	}
-	return found, nil
+	})
+	return found, err
 }
 
-// each calls visit for every socket of the address family whose state is in the states bitmask.
-func (d *diag) each(family uint8, states uint32, visit func(socket []byte)) error {
+// each calls visit for every IPv4 and IPv6 socket whose state is in the states bitmask.
+func (d *diag) each(states uint32, visit func(socket []byte)) error {
+	if err := d.dump(syscall.AF_INET, states, visit); err != nil {
+		return err
+	}
+	return d.dump(syscall.AF_INET6, states, visit)
+}
+
+func (d *diag) dump(family uint8, states uint32, visit func(socket []byte)) error {
 	d.sequence++
 	if err := d.send(d.request(family, syscall.NLM_F_DUMP, states)); err != nil {
 		return err

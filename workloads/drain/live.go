@@ -79,9 +79,7 @@ func (l *live) leave(peer net.Conn) {
 	_ = peer.Close()
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
-	if at := slices.Index(l.readers, peer); at >= 0 {
-		l.readers = slices.Delete(l.readers, at, at+1)
-	}
+	l.readers = slices.DeleteFunc(l.readers, func(reader net.Conn) bool { return reader == peer })
 }
 
 func (l *live) respond(peer net.Conn) {

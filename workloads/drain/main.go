@@ -33,15 +33,14 @@ func main() {
 	// The agent counts toward the app's memory limit. It produces little garbage, so trade CPU time for a small heap.
 	debug.SetGCPercent(10)
 	err := run(os.Args[1:], os.Stdout)
-	var misuse usageError
-	switch {
-	case errors.As(err, &misuse):
-		fmt.Fprintln(os.Stderr, "drain:", err)
-		os.Exit(exitUsage)
-	case err != nil:
-		fmt.Fprintln(os.Stderr, "drain:", err)
-		os.Exit(1)
+	if err == nil {
+		return
 	}
+	fmt.Fprintln(os.Stderr, "drain:", err)
+	if _, isMisuse := errors.AsType[usageError](err); isMisuse {
+		os.Exit(exitUsage)
+	}
+	os.Exit(1)
 }
 
 // usageError reports an invalid command line.

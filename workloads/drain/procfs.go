@@ -18,40 +18,34 @@ type procfs struct{ root string }
 func (procfs) name() string { return "procfs" }
 
 func (p procfs) sample(ports []uint16) ([]conn, error) {
-	found, err := readTable(filepath.Join(p.root, "tcp"), ports)
-	if err != nil {
-		return nil, err
-	}
-	six, err := readTable(filepath.Join(p.root, "tcp6"), ports)
-	if os.IsNotExist(err) { // a kernel without IPv6
-		return found, nil
-	}
-	return append(found, six...), err
-}
-
-func (p procfs) listening() ([]uint16, error) {
-	var found []uint16
-	for _, table := range []string{"tcp", "tcp6"} {
-		err := eachSocket(filepath.Join(p.root, table), func(c conn, _ uint32) {
-			if c.state == stateListen {
-				found = append(found, c.local.Port())
-			}
-		})
-		if err != nil && !os.IsNotExist(err) {
-			return nil, err
-		}
-	}
-	return found, nil
-}
-
-func readTable(path string, ports []uint16) ([]conn, error) {
 	var found []conn
-	err := eachSocket(path, func(c conn, queued uint32) {
+	err := p.each(func(c conn, queued uint32) {
 		if counted(c.state, queued) && hasPort(ports, c.local.Port()) {
 			found = append(found, c)
 		}
 	})
 	return found, err
+}
+
+func (p procfs) listening() ([]uint16, error) {
+	var found []uint16
+	err := p.each(func(c conn, _ uint32) {
+		if c.state == stateListen {
+			found = append(found, c.local.Port())
+		}
+	})
+	return found, err
+}
+
+// each calls visit for every IPv4 and IPv6 socket. A kernel without IPv6 has no second table.
+func (p procfs) each(visit func(c conn, queued uint32)) error {
+	if err := eachSocket(filepath.Join(p.root, "tcp"), visit); err != nil {
+		return err
+	}
+	if err := eachSocket(filepath.Join(p.root, "tcp6"), visit); !os.IsNotExist(err) {
+		return err
+	}
+	return nil
 }
 
 // eachSocket calls visit for every socket in a procfs table, with the number of bytes in its send queue.

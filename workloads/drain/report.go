@@ -1,10 +1,12 @@
 package main
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"time"
 )
 
@@ -59,12 +61,8 @@ func (r report) encode() ([]byte, error) {
 	if len(line) >= reportLength {
 		return nil, fmt.Errorf("drain report of %d bytes is too long", len(line))
 	}
-	padded := make([]byte, reportLength)
-	for i := copy(padded, line); i < reportLength; i++ {
-		padded[i] = ' '
-	}
-	padded[reportLength-1] = '\n'
-	return padded, nil
+	padding := bytes.Repeat([]byte(" "), reportLength-len(line)-1)
+	return slices.Concat(line, padding, []byte("\n")), nil
 }
 
 // A reportFile stores the report in the container's termination message file, which the kubelet copies to the pod's status
