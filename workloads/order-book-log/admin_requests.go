@@ -132,11 +132,7 @@ func (m *member) do(a adminRequest) (*status, error) {
 }
 
 func (m *member) find(id raft.ServerID) (raft.Server, error) {
-	configuration := m.raft.GetConfiguration()
-	if err := configuration.Error(); err != nil {
-		return raft.Server{}, err
-	}
-	for _, server := range configuration.Configuration().Servers {
+	for _, server := range m.raft.GetConfiguration().Configuration().Servers {
 		if server.ID == id {
 			return server, nil
 		}
@@ -145,15 +141,12 @@ func (m *member) find(id raft.ServerID) (raft.Server, error) {
 }
 
 func (m *member) status() (*status, error) {
-	configuration := m.raft.GetConfiguration()
-	if err := configuration.Error(); err != nil {
-		return nil, err
-	}
+	servers := m.raft.GetConfiguration().Configuration().Servers
 	found := &status{role: m.role(), Member: m.identity.Member, Log: m.logID.get(), RoundTripMicros: m.roundTrips.longest().Microseconds()}
 	found.Last, found.LastTerm = lastEntry(m.raft)
 	found.Writes, found.WriteMicros = m.store.writes.totals(time.Now())
 	found.Committed = max(m.raft.CommitIndex(), m.transport.committed.Load())
-	if s := m.current(); s != nil {
+	if s := m.session.Load(); s != nil {
 		found.Delivered = s.delivered.Load()
 	}
 	snapshots, err := m.snapshots.List()
@@ -163,7 +156,7 @@ func (m *member) status() (*status, error) {
 	if len(snapshots) > 0 {
 		found.Snapshot = snapshots[0].Index
 	}
-	for _, server := range configuration.Configuration().Servers {
+	for _, server := range servers {
 		_, address, _ := strings.Cut(string(server.Address), "@")
 		one := memberStatus{Member: string(server.ID), Address: address, Votes: server.Suffrage == raft.Voter}
 		if m.raft.State() == raft.Leader {

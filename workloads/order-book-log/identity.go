@@ -70,9 +70,7 @@ func initializeVolume(folder, book, name string) (identity, error) {
 		return identity{}, coded("DAMAGED", "%s contains a replicated log, but its identity file %s is missing. Nothing was changed. Give the member an empty volume, and it copies the log from the other members.", folder, identityFile)
 	}
 	digits := make([]byte, 4)
-	if _, err := rand.Read(digits); err != nil {
-		return identity{}, err
-	}
+	rand.Read(digits) // never fails
 	created := identity{Format: volumeFormat, Book: book, Member: name + "." + hex.EncodeToString(digits)}
 	if err := writeSynced(filepath.Join(folder, markFile), encodeMark(0)); err != nil {
 		return identity{}, err

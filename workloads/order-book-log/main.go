@@ -72,8 +72,7 @@ func validateFlags(s settings) string {
 // exitWithError logs err, writes it as the container's termination message, and exits immediately. It never returns.
 func exitWithError(log hclog.Logger, message string, err error) {
 	text := err.Error()
-	var known *codedError
-	if errors.As(err, &known) {
+	if known, ok := errors.AsType[*codedError](err); ok {
 		text = known.Code + ": " + known.Message
 	}
 	log.Error(text)

@@ -61,8 +61,7 @@ type member struct {
 	roundTrips roundTrips
 	lags       followerLags
 
-	mu      sync.Mutex
-	session *session // nil: no book is connected
+	session atomic.Pointer[session] // nil: no book is connected
 	// needsEpoch signals that the leader must write a log entry that starts a new epoch.
 	needsEpoch chan struct{}
 	// Signals that the order book has disconnected.
@@ -213,7 +212,7 @@ func (m *member) writeEpoch() {
 // epochEntry returns a batch header with batch number 0, followed by the leader's ID.
 func (m *member) epochEntry() []byte {
 	entry := make([]byte, headBytes, headBytes+len(m.identity.Member))
-	if s := m.current(); s != nil {
+	if s := m.session.Load(); s != nil {
 		binary.LittleEndian.PutUint64(entry, s.id)
 	}
 	return append(entry, m.identity.Member...)
@@ -267,12 +266,12 @@ func (m *member) watch(leading <-chan bool) {
 		case <-changes:
 		case <-m.bookDisconnected:
 			// The order book process has most likely exited, so do not wait for bookTimeout.
-			if m.current() == nil {
+			if m.session.Load() == nil {
 				transferLeadership("the leader's order book process disconnected")
 			}
 			continue
 		case <-ticker.C:
-			if s := m.current(); s != nil && s.receivedFrame.Swap(false) {
+			if s := m.session.Load(); s != nil && s.receivedFrame.Swap(false) {
 				book.seen(time.Now(), s.reportedBusy.Swap(false))
 			}
 			if book.isUnresponsive(time.Now()) {
@@ -282,27 +281,16 @@ func (m *member) watch(leading <-chan bool) {
 		}
 		// Let the session send this member's new Raft role to the order book, because this goroutine must not block on
 		// an order book that is not reading.
-		if s := m.current(); s != nil {
+		if s := m.session.Load(); s != nil {
 			s.needsRoleUpdate.Store(true)
 			m.machine.wake()
 		}
 	}
 }
 
-func (m *member) current() *session {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	return m.session
-}
-
-// use sets the session of the connected order book. Pass nil when the order book disconnects.
-func (m *member) use(s *session) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.session = s
-	if s != nil {
-		return
-	}
+// endSession records that the order book has disconnected.
+func (m *member) endSession() {
+	m.session.Store(nil)
 	select {
 	case m.bookDisconnected <- struct{}{}:
 	default:

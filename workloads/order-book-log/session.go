@@ -57,8 +57,7 @@ func (m *member) serve(listener net.Listener) {
 			defer conn.Close()
 			out := newFrameWriter(conn)
 			err := m.handleConnection(conn, out)
-			var known *codedError
-			if errors.As(err, &known) {
+			if known, ok := errors.AsType[*codedError](err); ok {
 				m.log.Warn("closed a connection on the Unix socket because of an error", "code", known.Code, "why", known.Message)
 				conn.SetWriteDeadline(time.Now().Add(time.Second))
 				out.send(toBookError, known)
@@ -84,23 +83,20 @@ func (m *member) handleConnection(conn net.Conn, out *frameWriter) error {
 	if body[0] != protocolVersion {
 		return coded("VERSION", "The order book uses protocol version %d, but the Raft sidecar supports version %d. Run both from the same release.", body[0], protocolVersion)
 	}
+	conn.SetReadDeadline(time.Time{})
 	number := binary.LittleEndian.Uint64(body[1:])
 	switch kind {
 	case fromBookSave:
-		conn.SetReadDeadline(time.Time{})
 		return m.save(in, out, number)
 	case fromBookImport:
-		conn.SetReadDeadline(time.Time{})
 		return m.importState(in, out, number)
 	case fromBookFollow:
-		conn.SetReadDeadline(time.Time{})
 		return m.follow(conn, in, out, number)
 	}
 	if !m.machine.attach() {
 		return coded("BUSY", "Another order book process is already connected to this Raft sidecar, which accepts only one at a time.")
 	}
 	defer m.machine.detach()
-	conn.SetReadDeadline(time.Time{})
 	s := &session{member: m, conn: conn, in: in, out: out, id: rand.Uint64() | 1, inFlight: make(chan raft.ApplyFuture, maxInFlight)}
 	return s.run(number)
 }
@@ -111,8 +107,8 @@ func (s *session) run(after uint64) error {
 	}
 	s.receivedFrame.Store(true)
 	s.needsRoleUpdate.Store(true)
-	s.member.use(s)
-	defer s.member.use(nil)
+	s.member.session.Store(s)
+	defer s.member.endSession()
 	s.member.beginEpoch()
 	fed := make(chan error, 1)
 	go func() {

@@ -118,10 +118,9 @@ func (f *logFile) Sync() error {
 	if err := syscall.Fdatasync(int(f.Fd())); err != nil || f.newIn == "" {
 		return err
 	}
-	folder, err := os.Open(f.newIn)
-	if err != nil {
+	if err := syncFolder(f.newIn); err != nil {
 		return err
 	}
 	f.newIn = ""
-	return errors.Join(folder.Sync(), folder.Close())
+	return nil
 }
