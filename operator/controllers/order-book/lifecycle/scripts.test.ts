@@ -63,6 +63,18 @@ const scripts = [
       ['standby', 'change the storage class', 0.67, 1],
     ],
   },
+  {
+    name: 'a restore under the same name waits until a promoted book has written the lost record again',
+    setup: { storageClass: 'rounding', hasBalances: true },
+    steps: [
+      ['standby', 'create the standby', 0.63, 0],
+      ['standby', 'create a second standby', 0.3, 30],
+      ['primary', 'force the promotion of both standbys', 0.37, 50],
+      ['standby', 'force the promotion', 0.96, 12],
+      ['primary', 'restore to a new book of the same name', 1, 7],
+      ['standby', 'delete the ownership record', 0.51, 20],
+    ],
+  },
 ] as const;
 
 test.for(scripts)('$name', { timeout: 120_000 }, async ({ setup, steps }) => {

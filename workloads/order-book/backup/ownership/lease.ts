@@ -31,9 +31,11 @@ export class LeaseWatch {
     if (this.seen?.state !== state) this.seen = { state, sinceMs: this.clock.monotonic() };
     if (isRenewed) return 'renewed';
     let silentMs = this.clock.monotonic() - this.seen.sinceMs;
-    // Waiting guarantees nothing about a writer without a timeout, so the age of its backups is enough, once it has any.
-    const hasBackups = lastBackupMs > 0 && histories.at(-1)?.archive.path === newest.path;
-    if (timeouts.length === 0 && hasBackups) silentMs = Math.max(silentMs, this.clock.now() - lastBackupMs);
+    // Waiting guarantees nothing about a writer without a timeout, so the age of its backups is enough. It is still needed
+    // for the first backups to appear, or for a successor to write a lost record again.
+    const last = histories.at(-1);
+    const isKnown = lastBackupMs > 0 && last?.archive.path === newest.path && !last.mayHaveContinued;
+    if (timeouts.length === 0 && isKnown) silentMs = Math.max(silentMs, this.clock.now() - lastBackupMs);
     const seconds = timeouts.length === 0 ? DEFAULT_FENCE_TIMEOUT_SECONDS : Math.max(UNLIMITED_SECONDS, ...timeouts);
     return silentMs >= CLOCK_RATE * 1_000 * seconds + IN_FLIGHT_MS ? 'expired' : 'held';
   }

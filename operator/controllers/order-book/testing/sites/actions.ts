@@ -172,8 +172,8 @@ export const actions = {
     await user.world.until(() => false, 30 + 60 * amount);
     // Nothing can show that snapshots are outdated unless the backups have gone further.
     const isOutdated = isListed(site) && Number(site.book?.status?.backup?.lastSequence) > log.base + length;
-    if (!isOutdated || !site.kubelet.members.every(({ volume }) => volume.log === log) || !(await user.remove(site)))
-      return;
+    const hasSameLog = [...snapshots, ...site.kubelet.members].every(({ volume }) => volume.log === log);
+    if (!isOutdated || !hasSameLog || !(await user.remove(site))) return;
     await user.world.until(() => site.kubelet.members.length === 0, 20);
     log.truncate(length);
     for (const volume of site.kubelet.volumes.values()) volume.length = Math.min(volume.length, length);
