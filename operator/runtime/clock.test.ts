@@ -1,7 +1,15 @@
 import { getEventListeners } from 'node:events';
 import { expect, test } from 'vitest';
-import { pause } from './clock.ts';
+import { every, pause } from './clock.ts';
 import { VirtualClock } from './testing/virtual-clock.ts';
+
+test('an interval that its own callback stops is not called again', async () => {
+  const clock = new VirtualClock();
+  let calls = 0;
+  const stop = every(clock, 100, () => ++calls === 2 && stop());
+  await clock.advance(1_000);
+  expect(calls).toBe(2);
+});
 
 test('a pause resolves after its duration and removes its listener from the signal', async () => {
   const clock = new VirtualClock();

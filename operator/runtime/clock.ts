@@ -36,11 +36,15 @@ export const systemClock: Clock = {
 
 /** Calls `fn` every `ms` milliseconds, starting after the first interval. Returns a function that stops the calls. */
 export function every(clock: Clock, ms: number, fn: () => void): () => void {
+  let isStopped = false;
   let cancel = clock.setTimer(ms, function again() {
     fn();
-    cancel = clock.setTimer(ms, again);
+    if (!isStopped) cancel = clock.setTimer(ms, again);
   });
-  return () => cancel();
+  return () => {
+    isStopped = true;
+    cancel();
+  };
 }
 
 /** Resolves after `ms` milliseconds. Rejects with the reason of `signal` if it aborts first. */
