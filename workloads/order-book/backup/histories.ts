@@ -4,6 +4,7 @@ import { errors } from '../errors.ts';
 import type { Archive } from './archive.ts';
 import { type Contents, contentsOf } from './contents.ts';
 import type { Limit } from './limit.ts';
+import { isClaimed, newestEntry, type OwnershipRecord } from './ownership/record.ts';
 import { describeRange, isoOf, rangeOf } from './range.ts';
 import type { Target } from './target.ts';
 
@@ -165,6 +166,39 @@ async function predecessorsOf(archive: Archive): Promise<Predecessor[]> {
     }
   }
   return predecessors.sort((a, b) => (b.range?.fromTime ?? '').localeCompare(a.range?.fromTime ?? ''));
+}
+
+/** Returns the newest history of the name of `own`. Without a claim in `record`, the time of the last backup decides. */
+export async function newestHistory(own: Archive, record: OwnershipRecord): Promise<Archive | undefined> {
+  const entry = newestEntry(record);
+  const recorded = entry && own.other(entry.folder);
+  // An entry that only a standby has written, as after a loss of the record, says nothing about later histories.
+  if (isClaimed(entry)) return recorded;
+  let newest: { readonly archive: Archive; readonly time: string } | undefined;
+  for (const uid of await own.siblings()) {
+    const archive = own.sibling(uid);
+    // A history without snapshots can still show that commands may have been accepted under this name.
+    const { holder, hasStandby } = await archive.fence.inspect();
+    const wasUsed = (await archive.contents()).objects > 0 || holder !== undefined || hasStandby;
+    const time = (await archive.range())?.toTime ?? (wasUsed && uid !== own.history ? '' : undefined);
+    if (time !== undefined && (newest === undefined || time > newest.time)) newest = { archive, time };
+  }
+  return newest?.archive ?? recorded;
+}
+
+/**
+ * Rejects if `source`, whose ownership record is missing, ends before another history of its name or of the name of
+ * `own`. Only the record would show whether that one has continued it.
+ */
+export async function requireLatest(source: Archive, own: Archive): Promise<void> {
+  const endMs = await source.lastBackupMs();
+  if (endMs === 0) return;
+  for (const name of [source, own]) {
+    const newest = await newestHistory(name, await name.ownership.read());
+    if (newest === undefined || newest.path === source.path || (await newest.lastBackupMs()) <= endMs) continue;
+    const message = `${source.description} has no ownership record, and may have been continued by ${newest.path}, which has later backups. Set spec.bootstrap.recovery to that history.`;
+    throw new CodedError(errors.backupSuperseded, message);
+  }
 }
 
 /** Returns the latest of `histories` that is a later timeline of the same OrderBook as `history`. */

@@ -1,6 +1,7 @@
 import { transitionKeys } from '@sluice/contract';
 import { Lease, Pod, StatefulSet } from '@sluice/runtime';
 import { describe, expect, test } from 'vitest';
+import { Archive } from '../../../../workloads/order-book/backup/archive.ts';
 import { followRemedy } from '../testing/sites/remedies.ts';
 import { startSites } from '../testing/sites/scenario.ts';
 
@@ -24,13 +25,14 @@ describe('a first start', options, () => {
     const { user, world, east, west, act, until, reaches, createStandby } = await startSites();
     await createStandby();
     west.startOutage('power', 600_000);
+    const followed = east.kubelet.backup?.folder();
     await act(east, 'delete and reapply');
     await until(() => east.book?.status?.backup !== undefined);
     const newest = east.book?.metadata.uid;
     east.rebuild();
     world.target.erase(world.target.records);
-    west.endOutages();
-    await until(() => world.target.records.length > 0);
+    const keys = async () => ({ current: undefined, all: [] });
+    await new Archive({ target: world.target, folder: `${followed}/`, keys }).fence.enroll('west', world.clock.now());
     await user.reapply(east);
     await reaches(east, 'EarlierHistory');
     expect(east.condition('Ready')?.message).toContain(`new/${newest}`);

@@ -301,3 +301,20 @@ describe('stale data', options, () => {
     await serves(east);
   });
 });
+
+test('the second of two forced standbys does not replace the first after the record is lost', options, async () => {
+  const { world, east, west, act, createStandby, until, reaches, serves, wait } = await startSites({
+    sharesNamespace: true,
+  });
+  await createStandby();
+  await act(east, 'create a second standby');
+  const north = world.addSpare();
+  await reaches(north, 'Standby');
+  await act(east, 'force the promotion of both standbys', 0.2);
+  await until(() => west.kubelet.members.length > 0);
+  await act(west, 'delete the ownership record');
+  await serves(west);
+  await wait(120);
+  expect(west.condition('Ready')?.reason).toBe('LeaderServes');
+  expect(north.book?.status?.phase).toBe('Standby');
+});

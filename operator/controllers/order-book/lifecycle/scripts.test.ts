@@ -75,6 +75,63 @@ const scripts = [
       ['standby', 'delete the ownership record', 0.51, 20],
     ],
   },
+  {
+    name: 'a lost history and an unrelated one can be decided one after the other',
+    setup: { storageClass: 'rounding', hasBalances: true },
+    steps: [
+      ['standby', 'create the standby', 0.39, 20],
+      ['primary', 'power off', 0.87, 0],
+      ['primary', 'lose a volume', 0.04, 30],
+      ['primary', 'hibernate', 0.29, 12],
+      ['standby', 'expire old objects', 0.05, 12],
+    ],
+  },
+  {
+    name: 'a rebuilt standby without the record is not promoted past later backups of its own name',
+    setup: { storageClass: 'offline', sharesNamespace: false, hasBalances: true },
+    steps: [
+      ['standby', 'create the standby', 0.43, 12],
+      ['primary', 'switch over', 0.67, 50],
+      ['primary', 'lose the cluster, promote, and rebuild it', 0.16, 0],
+      ['standby', 'delete the ownership record', 0.29, 0],
+    ],
+  },
+  {
+    name: 'a primary that has seen its fence does not write a lost record again without it',
+    setup: { storageClass: 'offline', sharesNamespace: false, hasBalances: true },
+    steps: [
+      ['standby', 'create the standby', 0.86, 30],
+      ['standby', 'create a second standby', 0.89, 30],
+      ['primary', 'restore in place, and promote meanwhile', 0.58, 0],
+      ['primary', 'demote', 0.46, 1],
+      ['primary', 'restore to a mistyped sequence number', 0.02, 4],
+      ['primary', 'promote the second standby', 0.08, 1],
+      ['primary', 'demote, and withdraw it', 0.05, 2],
+      ['primary', 'delete the ownership record', 0.53, 0],
+    ],
+  },
+  {
+    name: 'a standby without the record is not promoted past a later timeline',
+    setup: { sharesNamespace: false, hasBalances: true },
+    steps: [
+      ['standby', 'create a second standby', 0.76, 30],
+      ['primary', 'restore in place', 0.75, 30],
+      ['standby', 'rebuild the cluster', 0.06, 7],
+      ['primary', 'hibernate', 0.18, 7],
+      ['standby', 'delete the ownership record', 0.9, 2],
+      ['primary', 'promote the second standby', 0.49, 50],
+    ],
+  },
+  {
+    name: 'outdated volumes are recognized while the history is lost',
+    setup: { storageClass: 'rounding', sharesNamespace: false },
+    steps: [
+      ['standby', 'create the standby', 0.1, 20],
+      ['primary', 'restore the volumes from snapshots', 0.12, 0],
+      ['primary', 'cut off the API server', 0.56, 4],
+      ['standby', 'delete the ownership record', 0.88, 30],
+    ],
+  },
 ] as const;
 
 test.for(scripts)('$name', { timeout: 120_000 }, async ({ setup, steps }) => {

@@ -58,6 +58,9 @@ export class FenceWatch {
   private failure: Pick<ValuesOf<typeof backupReport>, 'failedRequests' | 'conflict'> | undefined;
   /** When a check last found that the record had lost the current history. */
   lostAtMs: number | undefined;
+  private hasCheckedData = false;
+  /** The user has decided about a lost history. That still holds if the next conflict needs another annotation. */
+  private isLossAccepted = false;
   private last = { question: '', atMs: 0 };
   /** Why the last check could not write the ownership record, although it succeeded. */
   recordProblem: Error | undefined;
@@ -72,7 +75,7 @@ export class FenceWatch {
   /** Whether the first snapshot may be taken. It would make the history look current, and end the checks of its data. */
   get mayStartHistory(): boolean {
     // The undo of a promotion needs a snapshot, and a lost history confirms no standby.
-    if (this.isHistoryLost) return true;
+    if (this.isHistoryLost) return this.hasCheckedData;
     return this.failure?.conflict === undefined && this.result !== undefined && this.result.fenced === undefined;
   }
 
@@ -106,15 +109,17 @@ export class FenceWatch {
     if (!isNew && this.clock.monotonic() - this.last.atMs < CHECK_MS) return false;
     try {
       // A published check counts as lineage, so none is published before the admission. That holds for one target only.
-      const isAdmitted = lineage.length > 0 && !(lastCheck?.writer?.isClaimed === true && this.hasMoved(lastCheck));
+      const isAdmitted = lineage.length > 0 && !this.hasLeft(lastCheck);
       if (!hasOwnData && earlier.length === 0 && !isAdmitted) await admitFirstStart(this.archive, start);
       const archives = earlier.slice(1 - MAX_LINEAGE).map((folder) => this.archive.other(folder));
       this.result = await this.answer(archives, start);
     } catch (error) {
       this.failure = { failedRequests: checkRequests, conflict: (error as ValuesOf<typeof backupReport>).conflict };
+      this.hasCheckedData = questions.dataSequence !== undefined;
       throw error;
     }
     this.failure = undefined;
+    this.isLossAccepted = false;
     this.last = { question, atMs: this.clock.monotonic() };
     return isNew;
   }
@@ -218,8 +223,9 @@ export class FenceWatch {
     // A member whose volume was just replaced learns of the standby from the last check, which must therefore stay.
     const knowsStandby = questions.knowsStandby === true || lastCheck?.hasStandby === true;
     const { path: folder, history, description } = earlier.at(-1) ?? this.archive;
-    const isAbandoned = lastCheck?.hasStandby === true && this.hasMoved(lastCheck);
-    if (!knowsStandby || isAbandoned || ignoredHistory === history) return undefined;
+    const isAbandoned = lastCheck?.hasStandby === true && this.hasLeft(lastCheck);
+    this.isLossAccepted ||= ignoredHistory === history;
+    if (!knowsStandby || isAbandoned || this.isLossAccepted) return undefined;
     // This process may have claimed its history as a first start, before the members reported the earlier one.
     const isPremature = earlier.length > 0 && own.entry.predecessor === undefined;
     const isIntact = all.some((one) => isClaimed(one.entry) && !(one === own && isPremature));
@@ -230,7 +236,11 @@ export class FenceWatch {
     return conflictError({ type: 'HistoryLost', folder }, message);
   }
 
-  /** The operator lets the target change only if there is no standby, or the user has abandoned it. */
+  /** Whether the order book was the writer in another target. It can leave a standby only if the user has abandoned it. */
+  private hasLeft(lastCheck: FenceCheck | undefined): boolean {
+    return lastCheck?.writer?.isClaimed === true && this.hasMoved(lastCheck);
+  }
+
   private hasMoved(lastCheck: FenceCheck | undefined): boolean {
     const { path, description } = this.archive;
     return lastCheck?.folders.at(-1) === path && !lastCheck.unfenced.includes(description);

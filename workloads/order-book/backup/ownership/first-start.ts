@@ -4,9 +4,9 @@ import { CodedError } from '@sluice/kit';
 import { errors } from '../../errors.ts';
 import type { Archive } from '../archive.ts';
 import { replaceOriginal } from '../fencing/take-over.ts';
-import { previousTimeline } from '../histories.ts';
+import { newestHistory, previousTimeline } from '../histories.ts';
 import type { LeaseWatch } from './lease.ts';
-import { claim, entryOf, isClaimed, newestEntry, type OwnershipRecord } from './record.ts';
+import { claim, entryOf, isClaimed, type OwnershipRecord } from './record.ts';
 import { type Link, successionOf } from './succession.ts';
 
 /** How many unrelated order books of one name a conflict lists. Its message has to fit into a condition. */
@@ -129,22 +129,4 @@ async function findRivals(own: Archive, record: OwnershipRecord, start: FirstSta
   const isOriginal = current.archive.history === start.bootstrappedFrom && current.endsWith === undefined;
   if (current.archive.path === own.path || isIgnored(start, rivals)) return [];
   return isOriginal && (await replaceOriginal(own, current, start.watch)) ? [] : rivals;
-}
-
-/** Without a claim in the record, the time of the last backup decides. */
-async function newestHistory(own: Archive, record: OwnershipRecord): Promise<Archive | undefined> {
-  const entry = newestEntry(record);
-  const recorded = entry && own.other(entry.folder);
-  // An entry that only a standby has written, as after a loss of the record, says nothing about later histories.
-  if (isClaimed(entry)) return recorded;
-  let newest: { readonly archive: Archive; readonly time: string } | undefined;
-  for (const uid of await own.siblings()) {
-    const archive = own.sibling(uid);
-    // A history without snapshots can still show that commands may have been accepted under this name.
-    const { holder, hasStandby } = await archive.fence.inspect();
-    const wasUsed = (await archive.contents()).objects > 0 || holder !== undefined || hasStandby;
-    const time = (await archive.range())?.toTime ?? (wasUsed && uid !== own.history ? '' : undefined);
-    if (time !== undefined && (newest === undefined || time > newest.time)) newest = { archive, time };
-  }
-  return newest?.archive ?? recorded;
 }

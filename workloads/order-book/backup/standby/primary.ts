@@ -2,7 +2,8 @@ import { bookRequests } from '@sluice/contract';
 import { CodedError } from '@sluice/kit';
 import { errors } from '../../errors.ts';
 import type { Archive } from '../archive.ts';
-import { isConfirmed, LATER_TIMELINE, type StandbyEntry } from '../ownership/record.ts';
+import { requireLatest } from '../histories.ts';
+import { isClaimed, isConfirmed, LATER_TIMELINE, type StandbyEntry } from '../ownership/record.ts';
 import { type Follower, type Link, successionOf } from '../ownership/succession.ts';
 import type { StandbyDirectives } from './standby-lease.ts';
 
@@ -30,6 +31,7 @@ export async function findPrimary(start: Archive, self: Follower, request: Stand
   const previous = links.at(-2);
   const lacksBackups = previous?.endsWith === 'recreation' && (await last.archive.range()) === undefined;
   const source = lacksBackups ? previous : last;
+  if (!isClaimed(last.entry)) await requireLatest(source.archive, start.other(self.ownFolder));
   // A cluster restore can bring back the volumes of a recreated order book, which know only the earlier history.
   const open = links
     .slice(links.findLastIndex((one) => one !== last && one.endsWith === 'promotion') + 1)
@@ -61,7 +63,7 @@ async function followPromotions(links: Link[], self: Follower, isRequested: bool
     const progress = successor === undefined ? 'has not finished' : `has no backups in ${successor.folder} yet`;
     const advice = hasBackups
       ? `backs up to ${successor?.folder}. To follow that order book, remove the annotation that requests the promotion of this one.`
-      : `${progress}. This standby follows it as soon as it has backups in this target. If it backs up elsewhere, delete this order book, and recreate it as a standby of the current primary. If the promoted order book no longer exists, set the annotation ${bookRequests.keyOf('removeFence')}=${id}, after which this standby continues.`;
+      : `${progress}. This standby follows it as soon as it has backups in this target, unless its own promotion is requested. If it backs up elsewhere, delete this order book, and recreate it as a standby of the current primary. If the promoted order book no longer exists, set the annotation ${bookRequests.keyOf('removeFence')}=${id}, after which this standby continues.`;
     throw new CodedError(
       errors.backupFenced,
       `Another standby was promoted from ${archive.description}, and ${advice}`,

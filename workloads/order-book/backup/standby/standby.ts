@@ -40,7 +40,7 @@ export class Standby {
   private copy: ContinuousRestore;
   private position: RecoveryResult | undefined;
   private problem: Problem | undefined;
-  /** Reports the promotion of another standby. It lasts while the record is lost, until that one writes it again. */
+  /** Reports the promotion of another standby. It lasts until this one follows it, even if the record is lost. */
   private rivalError: unknown;
   private verifiedMs = Number.NEGATIVE_INFINITY;
   /** The first enrollment that still awaits an acknowledgement. Replication can overwrite each one in a replica. */
@@ -68,7 +68,7 @@ export class Standby {
       if (clock.monotonic() - attemptedMs < (isUrgent ? PROMOTION_RETRY_MS : FOLLOW_MS)) continue;
       try {
         const promoted = await this.step(directives);
-        this.problem = this.rivalError = undefined;
+        this.problem = undefined;
         if (promoted !== undefined) return promoted;
       } catch (error) {
         const problem = problemOf(error as Error);
@@ -117,7 +117,9 @@ export class Standby {
     const isRecorded = isClaimed((await start.fence.inspect()).entry);
     const primary = await findPrimary(isRecorded ? start : this.archive, this.options, directives);
     const isUnmoved = primary.source.path === this.archive.path;
-    if (isUnmoved && !isRecorded && this.rivalError && directives.removedFence === undefined) throw this.rivalError;
+    const mayReplaceRival = isUnmoved || directives.isPromotionRequested;
+    if (mayReplaceRival && this.rivalError && directives.removedFence === undefined) throw this.rivalError;
+    this.rivalError = undefined;
     if (isUnmoved) return primary;
     this.archive = primary.source;
     this.copy = new ContinuousRestore(primary.source);

@@ -84,6 +84,12 @@ const remedies: readonly Remedy[] = [
   },
   { offer: /If the primary is stopped for good/, suits: hasNoData, act: promoteUnconfirmed },
   { offer: /set the annotation \S+remove-fence=/, suits: hasNoData, act: undoPromotion },
+  // A third site has fenced both, and is gone. The user keeps the one that has served last.
+  {
+    offer: /set the annotation \S+remove-fence=/,
+    suits: (other, site, { record }) => record.lastWriter === site && offersUndo(other),
+    act: undoPromotion,
+  },
   { offer: /To undo the promotion.* --to-sequence (\d+)/, suits: hasNoData, act: restoreUndone },
   { offer: /recreate it as a standby|To continue as a standby/, suits: needsRecreation, act: recreateAsStandby },
   // A standby needs a primary with backups.
