@@ -80,6 +80,8 @@ export const backupDirectives = codec({
   ignoredHistory: field('sluice.dev/ignored-history', type.identifier),
   /** The value of `bookRequests.removeFence`. */
   removedFence: field('sluice.dev/removed-fence', type.identifier),
+  /** After a lost quorum: the last command of the survivor, which the backups must not exceed. */
+  survivorSequence: field('sluice.dev/survivor-sequence', type.decimal),
   /** The URL of the last backup target that the order book has left with backups in it. */
   formerTarget: field('sluice.dev/former-backup-target', type.nonEmptyText),
 });

@@ -173,6 +173,7 @@ describe('the released format of', () => {
     mayUndo: ['may-undo-promotion', true, 'true'],
     ignoredHistory: ['ignored-history', 'u', 'u'],
     removedFence: ['removed-fence', '1a2b3c4d', '1a2b3c4d'],
+    survivorSequence: ['survivor-sequence', 42n, '42'],
     formerTarget: ['former-backup-target', 's3://b/p', 's3://b/p'],
     close: ['close-history', 'u', 'u'],
     restoreCheck: [

@@ -187,17 +187,20 @@ export async function newestHistory(own: Archive, record: OwnershipRecord): Prom
 }
 
 /**
- * Rejects if `source`, whose ownership record is missing, ends before another history of its name or of the name of
- * `own`. Only the record would show whether that one has continued it.
+ * Rejects if a history of the name of `source` or of `own` has gone further than `source`, whose ownership record is
+ * missing. Only the record would show whether that history has continued it.
  */
 export async function requireLatest(source: Archive, own: Archive): Promise<void> {
-  const endMs = await source.lastBackupMs();
-  if (endMs === 0) return;
+  const range = await source.range();
+  if (range === undefined) return;
   for (const name of [source, own]) {
-    const newest = await newestHistory(name, await name.ownership.read());
-    if (newest === undefined || newest.path === source.path || (await newest.lastBackupMs()) <= endMs) continue;
-    const message = `${source.description} has no ownership record, and may have been continued by ${newest.path}, which has later backups. Set spec.bootstrap.recovery to that history.`;
-    throw new CodedError(errors.backupSuperseded, message);
+    for (const uid of await name.siblings()) {
+      const other = name.sibling(uid);
+      const { toSequence = 0, toTime = '' } = (await other.range()) ?? {};
+      if (uid === source.history || toSequence <= range.toSequence || toTime <= range.fromTime) continue;
+      const message = `${source.description} has no ownership record, and may have been continued by ${other.path}, which has later backups. Set spec.bootstrap.recovery to that history.`;
+      throw new CodedError(errors.backupSuperseded, message);
+    }
   }
 }
 

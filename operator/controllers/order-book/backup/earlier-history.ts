@@ -83,10 +83,13 @@ export function explainConflict(observed: Effective, conflict: OwnershipConflict
     choices.unshift(
       'To give up the data on the volumes, delete this order book and its PersistentVolumeClaims, and apply its manifest again to choose a history.',
     );
-  if (lastTime === undefined && data !== 'Unrelated')
-    choices.unshift(
-      'If it has backups, its order book has moved to another target, or a standby may have been promoted from it. If no later backups exist, delete this order book and its PersistentVolumeClaims, and restore that history with spec.bootstrap.recovery.',
-    );
+  if (lastTime === undefined && data !== 'Unrelated') {
+    const doubt =
+      'If it has backups, its order book has moved to another target, or a standby may have been promoted from it.';
+    const restore =
+      ' If no later backups exist, delete this order book and its PersistentVolumeClaims, and restore that history with spec.bootstrap.recovery.';
+    choices.unshift(observed.book.restoreFrom === undefined ? doubt + restore : doubt);
+  }
   const others = (conflict.others ?? []).map(
     (one) => `${posix.basename(one.folder)} (${one.lastTime ?? 'no backups'})`,
   );

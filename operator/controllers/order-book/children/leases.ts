@@ -38,6 +38,7 @@ export function backupLease(model: Model, { data }: Progress): PlannedApply {
   const directives = backupDirectives.write({
     ...ownershipDirectives(book),
     formerTarget: formerTargetOf(model),
+    survivorSequence: data.loss?.survivorSequence,
     keptSnapshots: keptSnapshots(model, historyUid(book, data.timeline)),
     requests: requests.length === 0 ? undefined : requests,
   });

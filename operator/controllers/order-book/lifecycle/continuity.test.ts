@@ -37,6 +37,8 @@ test.for(['change the backup prefix', 'remove spec.backup'] as const)(
     expect(east.condition('Ready')?.message).toContain('has moved to another target');
     expect(east.condition('Ready')?.message).not.toContain('=restore/');
     await user.restoreAsNewBook(east, { uid });
+    await reaches(east, 'EarlierHistory');
+    await user.annotate(east, { [bookRequests.keyOf('earlierHistory')]: `new/${uid}` });
     await serves(east);
     await wait(40);
     expect(east.kubelet.members[0]?.volume.log?.exchange.blocked.size).toBeGreaterThan(0);

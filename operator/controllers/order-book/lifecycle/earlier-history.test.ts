@@ -92,6 +92,8 @@ describe('an order book is deleted with its volumes on purpose, and applied agai
     await reaches(east, 'EarlierHistory');
     expect(east.condition('Ready')?.message).toContain('restore that history with spec.bootstrap.recovery');
     await user.restoreAsNewBook(east, { uid });
+    await reaches(east, 'EarlierHistory');
+    await user.chooseHistory(east, 'new');
     await serves(east);
     expect(sequenceAt(east)).toBeGreaterThan(1e10);
   });

@@ -132,6 +132,71 @@ const scripts = [
       ['standby', 'delete the ownership record', 0.88, 30],
     ],
   },
+  {
+    name: 'a standby follows a restored book once its own promotion is no longer requested',
+    setup: { storageClass: 'standard', sharesNamespace: false },
+    steps: [
+      ['standby', 'create the standby', 0.22, 1],
+      ['standby', 'stop the operator', 0.87, 12],
+      ['primary', 'demote, and withdraw it', 0.13, 50],
+      ['primary', 'restore to a new book of the same name', 0.32, 20],
+      ['primary', 'enable balances', 0.96, 4],
+      ['primary', 'restore in place, and promote meanwhile', 0.97, 12],
+    ],
+  },
+  {
+    name: 'a restore under the same name does not start because the record of a promotion is lost',
+    setup: { storageClass: 'rounding', sharesNamespace: false, hasBalances: true },
+    steps: [
+      ['standby', 'create a second standby', 0.24, 30],
+      ['primary', 'lose the power, and promote both standbys', 0.66, 50],
+      ['primary', 'restore to a new book of the same name', 0.56, 4],
+      ['primary', 'remove spec.backup', 0.33, 4],
+      ['standby', 'delete the ownership record', 0.37, 4],
+    ],
+  },
+  {
+    name: 'a standby is not promoted from a fenced primary that keeps writing watermarks',
+    setup: { hasBalances: true },
+    steps: [
+      ['standby', 'create the standby', 0.97, 7],
+      ['standby', 'create a second standby', 0.2, 30],
+      ['primary', 'promote the second standby', 0.59, 30],
+      ['standby', 'force the promotion', 0.99, 1],
+      ['standby', 'cut off the backup target, and promote', 0.96, 50],
+      ['primary', 'demote', 0.11, 20],
+      ['standby', 'expire old objects', 0.66, 30],
+    ],
+  },
+  {
+    name: 'a survivor on a volume from a snapshot is compared with the backups',
+    setup: { replicas: 3, hasBalances: true },
+    steps: [
+      ['primary', 'restore the volumes from snapshots', 0.87, 2],
+      ['primary', 'lose two volumes', 0.98, 0],
+    ],
+  },
+  {
+    name: 'a target that has lost its record is not trusted when the book returns without its data',
+    setup: { storageClass: 'offline', sharesNamespace: false, hasBalances: true },
+    steps: [
+      ['primary', 'retire the standby, and change the backup prefix', 0.85, 50],
+      ['primary', 'mistype the version', 0.42, 4],
+      ['standby', 'delete the ownership record', 0.81, 50],
+      ['primary', 'lose two volumes', 0.43, 30],
+    ],
+  },
+  {
+    name: 'outdated volumes do not continue a history that was promoted to another name',
+    setup: { storageClass: 'offline', sharesNamespace: false },
+    steps: [
+      ['standby', 'create the standby', 0.68, 20],
+      ['primary', 'lose a Lease', 0.2, 7],
+      ['primary', 'switch over', 0.81, 12],
+      ['primary', 'restore the volumes from snapshots', 0.62, 50],
+      ['standby', 'force the promotion', 0.35, 50],
+    ],
+  },
 ] as const;
 
 test.for(scripts)('$name', { timeout: 120_000 }, async ({ setup, steps }) => {

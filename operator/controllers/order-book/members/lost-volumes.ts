@@ -12,6 +12,7 @@ import { hasForeignLog, hasOwnLog } from './foreign-volumes.ts';
 export interface DataLoss extends BookStop {
   readonly kind: Loss['kind'] | 'DataLossAccepted';
   readonly lostAfter?: Loss['lostAfter'];
+  readonly survivorSequence?: Loss['survivorSequence'];
 }
 
 export interface Loss {
@@ -26,7 +27,7 @@ export interface Loss {
   /** With `DataLost`: the last command that the volumes hold. */
   readonly lostAfter?: bigint | undefined;
   /** The last command that the surviving member has applied. */
-  readonly survivorSequence?: bigint;
+  readonly survivorSequence?: bigint | undefined;
 }
 
 /** Returns the loss if a member has reported that its volume ends, or may end, before the last acknowledged command. */

@@ -39,7 +39,8 @@ export function assessData(observed: Effective): DataState {
     case 'None': {
       const cause = describeLoss(observed, loss, expected, directives.history);
       const message = truncateMessage([...cause, ...waysToContinue(book, loss, expected)].join(' '));
-      return { loss: { kind: loss.kind, message, lostAfter: loss.lostAfter }, timeline, directives };
+      const { kind, lostAfter, survivorSequence } = loss;
+      return { loss: { kind, message, lostAfter, survivorSequence }, timeline, directives };
     }
   }
 }

@@ -102,12 +102,16 @@ export class FenceWatch {
   async check(questions: FenceQuestions): Promise<boolean> {
     const { lineage = [], checkRequests = [], stop, timeoutSeconds, close, mayUndo, knowsStandby } = questions;
     const earlier = [...new Set(lineage)].filter((folder) => isHistoryFolder(folder) && folder !== this.archive.path);
-    const question = JSON.stringify([earlier, checkRequests, stop, timeoutSeconds, close, mayUndo, knowsStandby]);
+    const decisions = [close, mayUndo, String(questions.survivorSequence)];
+    const question = JSON.stringify([earlier, checkRequests, stop, timeoutSeconds, knowsStandby, decisions]);
     const { lastCheck, hasOwnData } = questions;
     const start = { ...questions, nowMs: this.clock.now(), watch: this.successors };
     const isNew = question !== this.last.question;
     if (!isNew && this.clock.monotonic() - this.last.atMs < CHECK_MS) return false;
     try {
+      // Backups without their record may be from before the order book left this target and returned.
+      const own = this.result === undefined ? await this.archive.fence.inspect() : undefined;
+      if (own?.mayHaveContinued && (await this.archive.lastBackupMs()) > 0) await markLost(own);
       // A published check counts as lineage, so none is published before the admission. That holds for one target only.
       const isAdmitted = lineage.length > 0 && !this.hasLeft(lastCheck);
       if (!hasOwnData && earlier.length === 0 && !isAdmitted) await admitFirstStart(this.archive, start);

@@ -30,10 +30,11 @@ export async function recordPromotion(standby: Follower, primary: Primary, lastA
 
 /**
  * Makes `own` the successor of the history that it was restored from. Rejects while that may still accept commands, and
- * resolves to false if it has run since the restore. A standalone order book has no `watch`: it yields to a later claim.
+ * resolves to false if it may have run since then. A standalone order book has no `watch`: it yields to a later claim.
  */
 export async function replaceOriginal(own: Archive, original: FenceState, watch?: LeaseWatch): Promise<boolean> {
   const { archive, holder } = original;
+  if (watch !== undefined && original.mayHaveContinued) return false;
   if (watch !== undefined && archive.isShared && holder === undefined) {
     const lease = await watch.observe([original], archive);
     if ((await own.fence.update(() => (lease === 'renewed' ? { isLost: true } : {}))).isLost) return false;

@@ -76,11 +76,10 @@ export async function admitData(own: Archive, earlier: Archive[], start: FirstSt
   if (rival === undefined || earlier.some(({ path }) => path === rival.archive.path)) return undefined;
   // A promoted order book can be recreated before its first backup. Its data starts where the promotion left off.
   const source = rival.entry.predecessor;
-  if (source !== undefined && !isClaimed(rival.entry) && rival.archive.ownership === own.ownership) {
-    const { entry: promoted } = await own.other(source).fence.inspect();
-    if ((start.dataSequence ?? 0) >= promoted.floor) return rival.archive.path;
-  }
-  if (start.isRecovered === true && !(await isAhead(rival, start))) return rival.archive.path;
+  const floor = source === undefined ? 0 : (await own.other(source).fence.inspect()).entry.floor;
+  const mayDescend = rival.archive.ownership === own.ownership && (start.dataSequence ?? 0) >= floor;
+  const isUnstarted = source !== undefined && !isClaimed(rival.entry);
+  if (mayDescend && (isUnstarted || (start.isRecovered && !(await isAhead(rival, start))))) return rival.archive.path;
   throw await conflictWith(rival, [], start, 'Unrelated');
 }
 

@@ -315,7 +315,10 @@ export class BackupService {
     const lineage = [...(lastCheck?.folders ?? []), ...(members.lineage ?? [])];
     // The undo of a promotion restores a snapshot, which must not wait for the next housekeeping pass.
     if (fences.isHistoryLost) await this.archiver?.audit();
-    const questions = { ...this.directives, ...members, lineage, lastCheck };
+    // Without a quorum, no member starts and reports its data.
+    const { survivorSequence } = this.directives;
+    const dataSequence = survivorSequence === undefined ? members.dataSequence : Number(survivorSequence);
+    const questions = { ...this.directives, ...members, lineage, lastCheck, dataSequence };
     if (await fences.check(questions)) this.hasNews = true;
     if (fences.recordProblem !== undefined) throw fences.recordProblem;
   }

@@ -40,7 +40,7 @@ export class Standby {
   private copy: ContinuousRestore;
   private position: RecoveryResult | undefined;
   private problem: Problem | undefined;
-  /** Reports the promotion of another standby. It lasts until this one follows it, even if the record is lost. */
+  /** Reports the promotion of another standby. It lasts while the record is lost, or this one's is requested. */
   private rivalError: unknown;
   private verifiedMs = Number.NEGATIVE_INFINITY;
   /** The first enrollment that still awaits an acknowledgement. Replication can overwrite each one in a replica. */
@@ -117,7 +117,7 @@ export class Standby {
     const isRecorded = isClaimed((await start.fence.inspect()).entry);
     const primary = await findPrimary(isRecorded ? start : this.archive, this.options, directives);
     const isUnmoved = primary.source.path === this.archive.path;
-    const mayReplaceRival = isUnmoved || directives.isPromotionRequested;
+    const mayReplaceRival = (isUnmoved && !isRecorded) || directives.isPromotionRequested;
     if (mayReplaceRival && this.rivalError && directives.removedFence === undefined) throw this.rivalError;
     this.rivalError = undefined;
     if (isUnmoved) return primary;
