@@ -91,6 +91,13 @@ export interface WriterCheck {
   readonly replacedLocation?: string;
   /** Whether the ownership record lists the current history. */
   readonly isClaimed?: boolean;
+  /** How often the order book has continued after the user's decision about its history. */
+  readonly decisions?: number;
+}
+
+/** Names the loss of the history in `folder`. The name changes once the answer has taken effect. */
+export function lossIdOf(folder: string, check: FenceCheck | undefined): string {
+  return [folder.split('/').at(-1), check?.writer?.decisions].filter(Boolean).join('-');
 }
 
 /** Why the backup pod does not clear the members to accept commands. */

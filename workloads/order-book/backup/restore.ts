@@ -59,7 +59,7 @@ export async function restore(archive: Archive, options: RestoreOptions = {}): P
 
 /** Restores the newest state repeatedly. Until a new snapshot appears, it replays only the commands that were added. */
 export class ContinuousRestore {
-  private readonly archive: Archive;
+  readonly archive: Archive;
   private cache: BaseCache & { readonly newestSnapshot?: string | undefined } = {};
 
   constructor(archive: Archive) {

@@ -5,6 +5,7 @@ import {
   bookRequests,
   type HistoryChoice,
   leaderReport,
+  lossIdOf,
   memberReport,
   type OwnershipConflict,
 } from '@sluice/contract';
@@ -34,7 +35,7 @@ export function currentChoice(observed: Observed): (HistoryChoice & { readonly f
   const conflict = conflictOf(observed);
   const choice = bookRequests.read(observed.book).earlierHistory;
   if (conflict === undefined || choice === undefined) return undefined;
-  const chosen = [conflict, ...(conflict.others ?? [])].find(({ folder }) => posix.basename(folder) === choice.uid);
+  const chosen = [conflict, ...(conflict.others ?? [])].find(({ folder }) => idOf(observed, folder) === choice.uid);
   const isAllowed =
     chosen !== undefined && actionsFor(observed, { ...conflict, lastTime: chosen.lastTime }).includes(choice.action);
   return isAllowed ? { ...choice, folder: chosen.folder } : undefined;
@@ -58,7 +59,7 @@ export function explainConflict(observed: Effective, conflict: OwnershipConflict
   const { name, namespace } = observed.book.metadata;
   const key = bookRequests.keyOf('earlierHistory');
   const command = (action: HistoryChoice['action']): string =>
-    `kubectl -n ${namespace} annotate ob ${name} --overwrite ${key}=${action}/${posix.basename(folder)}`;
+    `kubectl -n ${namespace} annotate ob ${name} --overwrite ${key}=${action}/${idOf(observed, folder)}`;
   if (type === 'HistoryLost') {
     const undo = undoCommand(observed.book, readReport(observed.lease)?.sequence ?? '<last command>');
     const message = `The order book rejects commands, because a standby has followed ${folder}, and the backup target no longer has that history or its ownership record. Check that spec.backup.target is unchanged. If the standby was promoted, delete this order book and its PersistentVolumeClaims, and recreate it as a standby. If it was not, delete the standby and run: ${command('new')}\nTo undo the promotion of an order book that no longer exists, run: ${undo}`;
@@ -99,6 +100,12 @@ export function explainConflict(observed: Effective, conflict: OwnershipConflict
 
 export function undoCommand({ metadata: { name, namespace } }: OrderBook, sequence: string): string {
   return `kubectl sluice backup restore ${name} -n ${namespace} --in-place --to-sequence ${sequence} --force`;
+}
+
+/** Returns the name by which a choice refers to the history in `folder`. */
+function idOf({ backup }: Observed, folder: string): string {
+  const { conflict, fenceCheck } = backupReport.read(backup.lease);
+  return conflict?.type === 'HistoryLost' ? lossIdOf(folder, fenceCheck) : posix.basename(folder);
 }
 
 function actionsFor({ book }: Observed, { type, lastTime, data }: OwnershipConflict): HistoryChoice['action'][] {

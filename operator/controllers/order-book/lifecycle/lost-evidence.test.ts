@@ -552,3 +552,27 @@ test('a watermark shows an earlier book whose record was lost before its first s
   await act(east, 'rebuild the cluster');
   await reaches(east, 'EarlierHistory');
 });
+
+test('the answer to a lost history does not hold for a later loss', options, async () => {
+  const { user, world, east, west, record, promote, reaches, until, serves, createStandby } = await startSites();
+  await createStandby();
+  await user.remove(west, { withVolumes: true });
+  east.startOutage('power', 30_000);
+  world.target.erase(world.target.records);
+  await reaches(east, 'HistoryLost');
+  await user.chooseHistory(east, 'new');
+  await serves(east);
+  await createStandby();
+  east.startOutage('power', 200_000);
+  await promote(west);
+  await serves(west);
+  west.startOutage('target', 600_000);
+  world.target.erase(world.target.names('east/'));
+  await until(() => !east.isDown('power'), 200);
+  await reaches(east, 'HistoryLost');
+  expect(record.failure).toBeUndefined();
+  await user.remove(west, { withVolumes: true });
+  record.undidPromotion(east);
+  await user.chooseHistory(east, 'new');
+  await serves(east);
+});

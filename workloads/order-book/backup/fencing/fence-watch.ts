@@ -4,6 +4,7 @@ import {
   backupReport,
   type FenceCheck,
   isHistoryFolder,
+  lossIdOf,
   MAX_LINEAGE,
   type ValuesOf,
 } from '@sluice/contract';
@@ -108,6 +109,7 @@ export class FenceWatch {
     const start = { ...questions, nowMs: this.clock.now(), watch: this.successors };
     const isNew = question !== this.last.question;
     if (!isNew && this.clock.monotonic() - this.last.atMs < CHECK_MS) return false;
+    this.isLossAccepted ||= questions.ignoredHistory === lossIdOf(earlier.at(-1) ?? this.archive.path, lastCheck);
     try {
       // Backups without their record may be from before the order book left this target and returned.
       const own = this.result === undefined ? await this.archive.fence.inspect() : undefined;
@@ -164,6 +166,8 @@ export class FenceWatch {
     const isRenewing = leased !== undefined && requests.length > 0;
     const lease = isRenewing ? await this.writer.renew(leased) : undefined;
     if (isRenewing && lease === undefined) throw new Error('The ownership record has changed during its check.');
+    const isClaimant = isWriter && this.recordProblem === undefined;
+    const decisions = (questions.lastCheck?.writer?.decisions ?? 0) + Number(isClaimant && this.isLossAccepted);
     const check: FenceCheck = {
       folders: [...earlier, archive].map(({ path }) => path),
       unfenced: all.filter((one) => one !== fenced && !one.isReplaced).map((one) => one.archive.description),
@@ -178,7 +182,8 @@ export class FenceWatch {
         ...(lease?.timeoutSeconds && { timeoutSeconds: lease.timeoutSeconds }),
         isFollowed: current.hasStandby,
         isSuperseded,
-        isClaimed: isWriter && this.recordProblem === undefined,
+        isClaimed: isClaimant,
+        ...(decisions > 0 && { decisions }),
       },
     };
     return { check, fenced: fenced?.archive, leased };
@@ -189,13 +194,10 @@ export class FenceWatch {
     if (stop === undefined && checkRequests.length === 0) return undefined;
     const { fence } = this.archive;
     const { hasStandby, stoppedAt } = await fence.inspect();
-    if (stop === undefined) {
-      if (stoppedAt !== undefined)
-        await fence.update((entry) => ({ stop: entry.stop && { ...entry.stop, hasEnded: true } }));
-      return undefined;
-    }
+    if (stop === undefined && stoppedAt !== undefined)
+      await fence.update((entry) => ({ stop: entry.stop && { ...entry.stop, hasEnded: true } }));
     // Members without a standby may resume while the target is unreachable, and could not take the record back.
-    if (!hasStandby && !isClosing) return undefined;
+    if (stop === undefined || (!hasStandby && !isClosing)) return undefined;
     this.writer.release();
     await fence.update((entry) =>
       entry.stop?.id === stop.id && entry.stop.sequence === stop.sequence ? {} : { stop: { ...stop, hasEnded: false } },
@@ -222,14 +224,12 @@ export class FenceWatch {
   }
 
   /** Returns the conflict if a standby is known, and the target has lost the record that would show its promotion. */
-  private async findLoss({ own, all }: Lineage, earlier: readonly Archive[], questions: FenceQuestions) {
-    const { lastCheck, ignoredHistory } = questions;
+  private async findLoss({ own, all }: Lineage, earlier: Archive[], { lastCheck, knowsStandby }: FenceQuestions) {
     // A member whose volume was just replaced learns of the standby from the last check, which must therefore stay.
-    const knowsStandby = questions.knowsStandby === true || lastCheck?.hasStandby === true;
-    const { path: folder, history, description } = earlier.at(-1) ?? this.archive;
+    const wasFollowed = knowsStandby === true || lastCheck?.hasStandby === true;
+    const { path: folder, description } = earlier.at(-1) ?? this.archive;
     const isAbandoned = lastCheck?.hasStandby === true && this.hasLeft(lastCheck);
-    this.isLossAccepted ||= ignoredHistory === history;
-    if (!knowsStandby || isAbandoned || this.isLossAccepted) return undefined;
+    if (!wasFollowed || isAbandoned || this.isLossAccepted) return undefined;
     // This process may have claimed its history as a first start, before the members reported the earlier one.
     const isPremature = earlier.length > 0 && own.entry.predecessor === undefined;
     const isIntact = all.some((one) => isClaimed(one.entry) && !(one === own && isPremature));

@@ -57,9 +57,7 @@ export async function undoPromotions(own: Archive, replaced: FenceState[], watch
   for (const { archive, entry, successor } of replaced) {
     const links = (await successionOf(archive)).slice(1);
     const later = links.map((link) => link.archive).filter(({ path }) => path !== own.path);
-    const paths = later.map(({ path }) => path);
-    if (later.length > 0)
-      await own.fence.update(({ undone = [] }) => ({ undone: [...new Set([...undone, ...paths])] }));
+    for (const { path } of later) await own.fence.update(({ undone }) => ({ undone: [...new Set(undone).add(path)] }));
     let lastUsedId = entry.floor;
     for (const { archive: history, entry, holder, endsWith } of links) {
       lastUsedId = Math.max(lastUsedId, entry.floor, (await history.contents()).end);

@@ -64,10 +64,8 @@ async function followPromotions(links: Link[], self: Follower, isRequested: bool
     const advice = hasBackups
       ? `backs up to ${successor?.folder}. To follow that order book, remove the annotation that requests the promotion of this one.`
       : `${progress}. This standby follows it as soon as it has backups in this target, unless its own promotion is requested. If it backs up elsewhere, delete this order book, and recreate it as a standby of the current primary. If the promoted order book no longer exists, set the annotation ${bookRequests.keyOf('removeFence')}=${id}, after which this standby continues.`;
-    throw new CodedError(
-      errors.backupFenced,
-      `Another standby was promoted from ${archive.description}, and ${advice}`,
-    );
+    const message = `Another standby was promoted from ${archive.description}, and ${advice}`;
+    throw new CodedError(errors.backupFenced, message);
   }
   return links;
 }

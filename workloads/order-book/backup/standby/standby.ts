@@ -36,7 +36,6 @@ const ENROLL_MS = 900_000;
 /** Keeps a copy of an order book current from its backups until a promotion is requested. */
 export class Standby {
   private readonly options: StandbyOptions & { readonly enrollmentId: string };
-  private archive: Archive;
   private copy: ContinuousRestore;
   private position: RecoveryResult | undefined;
   private problem: Problem | undefined;
@@ -54,7 +53,6 @@ export class Standby {
   constructor(options: StandbyOptions) {
     const targetId = hash('sha256', options.archive.description).slice(0, 8);
     this.options = { ...options, enrollmentId: `${options.recoveryId}-${targetId}` };
-    this.archive = options.archive;
     this.lease = new LeaseWatch(options.clock);
     this.copy = new ContinuousRestore(options.archive);
   }
@@ -115,13 +113,12 @@ export class Standby {
     const { archive: start } = this.options;
     // Without its record, the first history no longer leads to the one that this process has reached.
     const isRecorded = isClaimed((await start.fence.inspect()).entry);
-    const primary = await findPrimary(isRecorded ? start : this.archive, this.options, directives);
-    const isUnmoved = primary.source.path === this.archive.path;
+    const primary = await findPrimary(isRecorded ? start : this.copy.archive, this.options, directives);
+    const isUnmoved = primary.source.path === this.copy.archive.path;
     const mayReplaceRival = (isUnmoved && !isRecorded) || directives.isPromotionRequested;
     if (mayReplaceRival && this.rivalError && directives.removedFence === undefined) throw this.rivalError;
     this.rivalError = undefined;
     if (isUnmoved) return primary;
-    this.archive = primary.source;
     this.copy = new ContinuousRestore(primary.source);
     this.position = undefined;
     this.enrolledMs = undefined;
@@ -130,23 +127,22 @@ export class Standby {
   }
 
   private get awaitsPrimary(): boolean {
-    const isRecent =
-      this.enrolledMs !== undefined && this.options.clock.monotonic() - this.enrolledMs < ACKNOWLEDGEMENT_MS;
-    return !this.isConfirmed && isRecent && !this.hasFence;
+    const waitedMs = this.options.clock.monotonic() - (this.enrolledMs ?? Number.NEGATIVE_INFINITY);
+    return !this.isConfirmed && waitedMs < ACKNOWLEDGEMENT_MS && !this.hasFence;
   }
 
   private async follow({ isEnrolled, isConfirmed }: Primary, shape: DataShape | undefined): Promise<void> {
     const { clock, log, enrollmentId } = this.options;
     const restored = await this.copy.catchUp();
-    const position = resultOf(this.archive, restored);
+    const position = resultOf(this.copy.archive, restored);
     if (this.position === undefined)
-      log.info({ sequence: position.sequence, backups: this.archive.description }, 'following the backups');
+      log.info({ sequence: position.sequence, backups: this.copy.archive.description }, 'following the backups');
     this.position = position;
     this.isConfirmed = isConfirmed;
     if (isConfirmed) this.enrolledMs = undefined;
     if (shape !== undefined) checkShape(restored.exchange, shape);
     if (isEnrolled && clock.monotonic() - this.verifiedMs < ENROLL_MS) return;
-    await this.archive.fence.enroll(enrollmentId, clock.now());
+    await this.copy.archive.fence.enroll(enrollmentId, clock.now());
     this.verifiedMs = clock.monotonic();
     if (!isEnrolled) this.enrolledMs ??= this.verifiedMs;
   }
