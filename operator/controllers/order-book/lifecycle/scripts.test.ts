@@ -197,6 +197,17 @@ const scripts = [
       ['standby', 'force the promotion', 0.35, 50],
     ],
   },
+  {
+    name: 'a promotion repeats no ID of an earlier one that has left neither backups nor a record',
+    setup: { storageClass: 'standard', hasBalances: true },
+    steps: [
+      ['standby', 'create the standby', 0.96, 4],
+      ['standby', 'restore in place, and promote meanwhile', 0.55, 50],
+      ['primary', 'lose the cluster, promote, and rebuild it', 0.6, 20],
+      ['primary', 'lose the cluster, promote, and rebuild it', 0.08, 50],
+      ['standby', 'delete the ownership record', 0.32, 4],
+    ],
+  },
 ] as const;
 
 test.for(scripts)('$name', { timeout: 120_000 }, async ({ setup, steps }) => {

@@ -9,18 +9,18 @@ import type { Primary } from '../standby/primary.ts';
 
 // How the ownership record shows that one order book has replaced another. Each function can be repeated after a crash.
 
-/**
- * Names `standby` as the successor of the fenced primary, whose backups end with command `lastArchived`. `isOrderly` means
- * that the primary has paused there. Resolves to the IDs that the standby must skip, if any.
- */
-export async function recordPromotion(standby: Follower, primary: Primary, lastArchived: number, isOrderly: boolean) {
-  const { source, open } = primary;
+/** `isOrderly` means that the primary has paused after command `lastArchived`. See `Unarchived` for `silentMs`. */
+type BackupsEnd = Readonly<{ lastArchived: number; isOrderly: boolean; silentMs: number }>;
+
+/** Names `standby` as the successor of the fenced primary. Resolves to the IDs that it must skip, if any. */
+export async function recordPromotion(standby: Follower, { source, open }: Primary, end: BackupsEnd) {
+  const { lastArchived, isOrderly, silentMs } = end;
   const { floor, promotions = [] } = await source.fence.update((entry) => ({
     promotions: [...new Set(entry.promotions).add(standby.recoveryId)],
   }));
   const earlierPromotions = promotions.length - 1;
   const isGapless = isOrderly && earlierPromotions === 0 && floor <= lastArchived;
-  const unarchived = isGapless ? undefined : { floor, promotions: earlierPromotions };
+  const unarchived = isGapless ? undefined : { floor, promotions: earlierPromotions, silentMs };
   const lastUsedId = unarchived === undefined ? lastArchived : skippedSequence(lastArchived, unarchived);
   const successor = { folder: standby.ownFolder, sequence: lastArchived };
   for (const { archive } of open) await archive.fence.nameSuccessor(successor, lastUsedId);

@@ -156,10 +156,11 @@ export class Standby {
     const isOrderly = hasStopped(primary, lastArchived);
     const prefersAvailability = isForced && open.every(({ timeoutSeconds }) => timeoutSeconds === 0);
     if (lease !== 'expired' && !isOrderly && !prefersAvailability) return undefined;
-    const unarchived = await recordPromotion(this.options, primary, lastArchived, isOrderly);
+    const isUnchecked = open.at(-1)?.mayHaveContinued === true;
+    const silentMs = isUnchecked ? this.options.clock.now() - (await source.lastBackupMs()) : 0;
+    const unarchived = await recordPromotion(this.options, primary, { lastArchived, isOrderly, silentMs });
     // An order book that was restored from the source may have claimed it before the record named this one.
     if ((await this.findPrimary({ isPromotionRequested: true })).unfenced.length > 0) return undefined;
-    const isUnchecked = open.at(-1)?.mayHaveContinued === true;
     continueHistory(restored.exchange, { unarchived, isUnchecked });
     const report = isUnchecked ? uncheckedAccounts(restored.exchange) : [];
     return { ...restored, history: source.history, sequence: lastArchived, report };
