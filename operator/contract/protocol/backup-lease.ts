@@ -6,7 +6,14 @@ import {
   type SnapshotRecord,
 } from '../backup.ts';
 import { PIN_KEY } from '../sequence-counter.ts';
-import { type FenceCheck, fenceKeys, type NamedHistory, type OwnershipConflict, parseFenceCheck } from '../standby.ts';
+import {
+  type FenceCheck,
+  fenceKeys,
+  isSuccessor,
+  type NamedHistory,
+  type OwnershipConflict,
+  parseFenceCheck,
+} from '../standby.ts';
 import { isHistoryFolder, type RestoreCheck, type RestoreCheckResult, transitionKeys } from '../transition.ts';
 import { codec, type FieldType, field, volatileField } from './codec.ts';
 import * as type from './field-types.ts';
@@ -82,6 +89,11 @@ export const backupDirectives = codec({
   removedFence: field('sluice.dev/removed-fence', type.identifier),
   /** After a lost quorum: the last command of the survivor, which the backups must not exceed. */
   survivorSequence: field('sluice.dev/survivor-sequence', type.decimal),
+  /** For a promoted standby: the history that it has taken over, and the last command of that, as JSON. */
+  promotedFrom: field(
+    'sluice.dev/promoted-from',
+    type.json((value) => (isSuccessor(value) ? value : undefined)),
+  ),
   /** The URL of the last backup target that the order book has left with backups in it. */
   formerTarget: field('sluice.dev/former-backup-target', type.nonEmptyText),
 });

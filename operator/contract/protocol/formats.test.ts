@@ -174,6 +174,7 @@ describe('the released format of', () => {
     ignoredHistory: ['ignored-history', 'u', 'u'],
     removedFence: ['removed-fence', '1a2b3c4d', '1a2b3c4d'],
     survivorSequence: ['survivor-sequence', 42n, '42'],
+    promotedFrom: ['promoted-from', { folder: 'a/b/u', sequence: 7 }, '{"folder":"a/b/u","sequence":7}'],
     formerTarget: ['former-backup-target', 's3://b/p', 's3://b/p'],
     close: ['close-history', 'u', 'u'],
     restoreCheck: [

@@ -1,5 +1,12 @@
 import { locationOf, type OrderBook } from '@sluice/api';
-import { backupDirectives, backupName, bookRequests, leaderDirectives, type ValuesOf } from '@sluice/contract';
+import {
+  backupDirectives,
+  backupName,
+  bookRequests,
+  leaderDirectives,
+  type Successor,
+  type ValuesOf,
+} from '@sluice/contract';
 import type { PlannedApply } from '@sluice/runtime';
 import { emptyLease } from '../../children/identity.ts';
 import type { Model } from '../assess.ts';
@@ -91,9 +98,18 @@ function ownershipDirectives(book: EffectiveBook): ValuesOf<typeof backupDirecti
   const { transition } = book;
   const { restore, removeFence } = bookRequests.read(book);
   const decisions = { ignoredHistory: ignoredHistoryOf(book), removedFence: removeFence };
-  if (transition === undefined || isCommitted(transition)) return decisions;
+  if (transition === undefined) return { ...decisions, promotedFrom: promotedFrom(book) };
+  if (isCommitted(transition)) return decisions;
   if (transition.step === 'Closing') return { ...decisions, close: transition.replaces, mayUndo: restore?.force };
   return { ...decisions, restoreCheck: restoreCheckOf(book, transition) };
+}
+
+/** Returns where a standby has taken over, while it is on the timeline that it started then. */
+function promotedFrom({ metadata, restoreFrom, status }: EffectiveBook): Successor | undefined {
+  const { uid, sequence } = status?.recovery ?? {};
+  if (restoreFrom?.standby !== true || uid === undefined || (status?.timeline ?? 1) > 1) return undefined;
+  const { namespace = metadata.namespace, orderBookName } = restoreFrom;
+  return { folder: `${namespace}/${orderBookName}/${uid}`, sequence: Number(sequence) };
 }
 
 function leaseOf(book: OrderBook, name: string, annotations: Record<string, string>): PlannedApply {

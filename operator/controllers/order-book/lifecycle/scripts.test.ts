@@ -208,6 +208,15 @@ const scripts = [
       ['standby', 'delete the ownership record', 0.32, 4],
     ],
   },
+  {
+    name: 'a promotion from a replica of the bucket is recorded in the bucket, where a second standby finds it',
+    setup: { sharesNamespace: false, hasBalances: true },
+    steps: [
+      ['standby', 'create the standby on a replica bucket', 0.27, 7],
+      ['standby', 'create a second standby', 0.18, 30],
+      ['primary', 'rebuild the cluster', 0.74, 4],
+    ],
+  },
 ] as const;
 
 test.for(scripts)('$name', { timeout: 120_000 }, async ({ setup, steps }) => {

@@ -32,7 +32,7 @@ export async function runStandby(flags: StandbyFlags, userAgent: string): Promis
   const data = resolve(flags.data);
   const archive = archiveOf(targetOf(flags), flags, uid);
   const { client, close } = connectInCluster({ userAgent });
-  const report = reportToLease(client, podNamespace, lease);
+  const report = reportToLease(client, { namespace: podNamespace, name: lease });
   // The recovery ID is the UID of this order book's own history, followed by a digest.
   const ownFolder = `${podNamespace}/${lease.replace(/-leader$/, '')}/${recoveryId.replace(/-[^-]*$/, '')}`;
   const standby = new Standby({ clock: systemClock, log, archive, recoveryId, ownFolder, report });

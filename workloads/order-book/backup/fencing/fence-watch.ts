@@ -15,6 +15,7 @@ import { LeaseWatch } from '../ownership/lease.ts';
 import { isClaimed, LATER_TIMELINE } from '../ownership/record.ts';
 import { RecordWriter } from '../ownership/writer.ts';
 import { closeLineage, inspectLineage, type Lineage } from './inspect-lineage.ts';
+import { repeatPromotion } from './take-over.ts';
 
 /** What the members and the operator need from a check. */
 export interface FenceQuestions extends FirstStart, ValuesOf<typeof backupDirectives> {
@@ -105,7 +106,7 @@ export class FenceWatch {
     const earlier = [...new Set(lineage)].filter((folder) => isHistoryFolder(folder) && folder !== this.archive.path);
     const decisions = [close, mayUndo, String(questions.survivorSequence)];
     const question = JSON.stringify([earlier, checkRequests, stop, timeoutSeconds, knowsStandby, decisions]);
-    const { lastCheck, hasOwnData } = questions;
+    const { lastCheck, hasOwnData, promotedFrom } = questions;
     const start = { ...questions, nowMs: this.clock.now(), watch: this.successors };
     const isNew = question !== this.last.question;
     if (!isNew && this.clock.monotonic() - this.last.atMs < CHECK_MS) return false;
@@ -114,6 +115,7 @@ export class FenceWatch {
       // Backups without their record may be from before the order book left this target and returned.
       const own = this.result === undefined ? await this.archive.fence.inspect() : undefined;
       if (own?.mayHaveContinued && (await this.archive.lastBackupMs()) > 0) await markLost(own);
+      if (own && promotedFrom && earlier.length === 0) await repeatPromotion(own, promotedFrom);
       // A published check counts as lineage, so none is published before the admission. That holds for one target only.
       const isAdmitted = lineage.length > 0 && !this.hasLeft(lastCheck);
       if (!hasOwnData && earlier.length === 0 && !isAdmitted) await admitFirstStart(this.archive, start);

@@ -1,31 +1,40 @@
 import { isDeepStrictEqual } from 'node:util';
+import type { Successor } from '@sluice/contract';
 import { CodedError } from '@sluice/kit';
 import { errors } from '../../errors.ts';
 import type { Archive, FenceState } from '../archive.ts';
 import { skippedSequence } from '../continue-history.ts';
 import type { LeaseWatch } from '../ownership/lease.ts';
+import { isClaimed, isClosed } from '../ownership/record.ts';
 import { type Follower, successionOf } from '../ownership/succession.ts';
 import type { Primary } from '../standby/primary.ts';
 
 // How the ownership record shows that one order book has replaced another. Each function can be repeated after a crash.
 
-/** `isOrderly` means that the primary has paused after command `lastArchived`. See `Unarchived` for `silentMs`. */
-type BackupsEnd = Readonly<{ lastArchived: number; isOrderly: boolean; silentMs: number }>;
-
 /** Names `standby` as the successor of the fenced primary. Resolves to the IDs that it must skip, if any. */
-export async function recordPromotion(standby: Follower, { source, open }: Primary, end: BackupsEnd) {
-  const { lastArchived, isOrderly, silentMs } = end;
+export async function recordPromotion(standby: Follower, primary: Primary, lastArchived: number, nowMs: number) {
+  const { source, open } = primary;
   const { floor, promotions = [] } = await source.fence.update((entry) => ({
     promotions: [...new Set(entry.promotions).add(standby.recoveryId)],
   }));
   const earlierPromotions = promotions.length - 1;
-  const isGapless = isOrderly && earlierPromotions === 0 && floor <= lastArchived;
+  const isGapless = open.at(-1)?.stoppedAt === lastArchived && earlierPromotions === 0 && floor <= lastArchived;
+  const silentMs = open.at(-1)?.mayHaveContinued ? nowMs - (await source.lastBackupMs()) : 0;
   const unarchived = isGapless ? undefined : { floor, promotions: earlierPromotions, silentMs };
   const lastUsedId = unarchived === undefined ? lastArchived : skippedSequence(lastArchived, unarchived);
   const successor = { folder: standby.ownFolder, sequence: lastArchived };
   for (const { archive } of open) await archive.fence.nameSuccessor(successor, lastUsedId);
   await source.other(standby.ownFolder).fence.update(() => ({ predecessor: source.path }));
   return unarchived;
+}
+
+/** Records a promotion in the target of `own`, if the standby has read a replica of it or the record was lost since. */
+export async function repeatPromotion({ archive: own, entry }: FenceState, { folder, sequence }: Successor) {
+  const source = own.other(folder);
+  if (isClaimed(entry) || entry.predecessor !== undefined || (await source.range()) === undefined) return;
+  const closed = { fence: `${own.history}-promotion`, successor: { folder: own.path, sequence } };
+  const { successor } = await source.fence.update((stored) => (isClosed(stored) ? {} : closed));
+  if (successor?.folder === own.path) await own.fence.update(() => ({ predecessor: folder }));
 }
 
 /**

@@ -1,5 +1,5 @@
 import { isPatchApplied, leaderDirectives, leaderReport, type StandbyReport, type ValuesOf } from '@sluice/contract';
-import { type KubeClient, Lease } from '@sluice/runtime/kube';
+import { type KubeClient, Lease, type ObjectKey } from '@sluice/runtime/kube';
 
 export interface StandbyDirectives extends ValuesOf<typeof leaderDirectives> {
   readonly isPromotionRequested: boolean;
@@ -13,14 +13,10 @@ export type ReportStandby = (report: StandbyReport) => Promise<StandbyDirectives
 const timeout = { timeoutMs: 3_000 };
 
 /** Reports through the leader Lease, which has no holder before the promotion. An unchanged report is not written. */
-export function reportToLease(
-  client: Pick<KubeClient, 'get' | 'replace'>,
-  namespace: string,
-  name: string,
-): ReportStandby {
+export function reportToLease(client: Pick<KubeClient, 'get' | 'replace'>, key: ObjectKey): ReportStandby {
   return async (report) => {
-    const lease = await client.get(Lease, { namespace, name }, timeout);
-    if (lease === undefined) throw new Error(`The operator has not created the Lease ${name} yet.`);
+    const lease = await client.get(Lease, key, timeout);
+    if (lease === undefined) throw new Error(`The operator has not created the Lease ${key.name} yet.`);
     const { annotations = {} } = lease.metadata;
     const changes = leaderReport.write({ standby: report });
     if (!isPatchApplied(annotations, changes)) {

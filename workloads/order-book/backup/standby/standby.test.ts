@@ -31,7 +31,7 @@ function startStandby(uid = 'a', keys?: Keyring) {
       leases.annotate('spot-leader', leaderDirectives.keyOf('isPromotionForced'), 'true');
     },
   };
-  const report = reportToLease(leases.client, 'ns', 'spot-leader');
+  const report = reportToLease(leases.client, { namespace: 'ns', name: 'spot-leader' });
   const options = { clock: rig.clock, log: createLogger('test', 'silent'), archive: rig.archive(keys), report };
   void new Standby({ ...options, recoveryId: `${uid}-request`, ownFolder: `ns/spot/${uid}` })
     .untilPromoted()

@@ -153,14 +153,12 @@ export class Standby {
     const lease = await this.lease.observe(open, source);
     const restored = await this.copy.catchUp();
     const lastArchived = restored.exchange.sequence;
-    const isOrderly = hasStopped(primary, lastArchived);
     const prefersAvailability = isForced && open.every(({ timeoutSeconds }) => timeoutSeconds === 0);
-    if (lease !== 'expired' && !isOrderly && !prefersAvailability) return undefined;
-    const isUnchecked = open.at(-1)?.mayHaveContinued === true;
-    const silentMs = isUnchecked ? this.options.clock.now() - (await source.lastBackupMs()) : 0;
-    const unarchived = await recordPromotion(this.options, primary, { lastArchived, isOrderly, silentMs });
+    if (lease !== 'expired' && !hasStopped(primary, lastArchived) && !prefersAvailability) return undefined;
+    const unarchived = await recordPromotion(this.options, primary, lastArchived, this.options.clock.now());
     // An order book that was restored from the source may have claimed it before the record named this one.
     if ((await this.findPrimary({ isPromotionRequested: true })).unfenced.length > 0) return undefined;
+    const isUnchecked = open.at(-1)?.mayHaveContinued === true;
     continueHistory(restored.exchange, { unarchived, isUnchecked });
     const report = isUnchecked ? uncheckedAccounts(restored.exchange) : [];
     return { ...restored, history: source.history, sequence: lastArchived, report };

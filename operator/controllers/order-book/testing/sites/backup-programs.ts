@@ -93,7 +93,7 @@ export async function recoverProgram(process: Process, volume: Volume, isStandby
 function promote(process: Process, archive: Archive, recoveryId: string): Promise<Restored> {
   const { site, client } = process;
   const ownFolder = `${site.key.namespace}/${BOOK}/${recoveryId.replace(/-[^-]*$/, '')}`;
-  const report = reportToLease(client, site.key.namespace, `${BOOK}-leader`);
+  const report = reportToLease(client, { ...site.key, name: `${BOOK}-leader` });
   return new Standby({ clock: process, log, archive, recoveryId, ownFolder, report }).untilPromoted();
 }
 
