@@ -143,6 +143,7 @@ const remedies: readonly Remedy[] = [
   },
   { offer: /only an empty order book can start/, suits: hasNoData, act: startEmpty },
   { offer: /only an empty order book can start/, suits: isServing, act: recreateAsStandby },
+  { offer: /which has no backups there/, suits: isUndecided, act: (user, site) => user.chooseHistory(site, 'new') },
   { offer: /(\S+accept-data-loss)=(\S+)/, act: acceptLoss },
   {
     offer: /The backups reach command .* uid: ([\w-]+)\}/,
