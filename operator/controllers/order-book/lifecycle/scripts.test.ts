@@ -217,6 +217,19 @@ const scripts = [
       ['primary', 'rebuild the cluster', 0.74, 4],
     ],
   },
+  {
+    name: 'volumes from before the first check of a promoted book are not admitted when the record is lost',
+    setup: { storageClass: 'rounding', sharesNamespace: false },
+    steps: [
+      ['standby', 'create the standby', 0, 20],
+      ['standby', 'create a second standby', 0.36, 30],
+      ['primary', 'force the promotion of both standbys', 0.47, 0],
+      ['primary', 'restore in place', 0.59, 20],
+      ['primary', 'delete the resource and the first volume, and reapply it with one member', 0.87, 50],
+      ['primary', 'restore the volumes from snapshots', 0.09, 30],
+      ['standby', 'delete the ownership record', 0.58, 50],
+    ],
+  },
 ] as const;
 
 test.for(scripts)('$name', { timeout: 120_000 }, async ({ setup, steps }) => {

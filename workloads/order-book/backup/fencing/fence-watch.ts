@@ -106,7 +106,7 @@ export class FenceWatch {
     const earlier = [...new Set(lineage)].filter((folder) => isHistoryFolder(folder) && folder !== this.archive.path);
     const decisions = [close, mayUndo, String(questions.survivorSequence)];
     const question = JSON.stringify([earlier, checkRequests, stop, timeoutSeconds, knowsStandby, decisions]);
-    const { lastCheck, hasOwnData, promotedFrom } = questions;
+    const { lastCheck, hasOwnData } = questions;
     const start = { ...questions, nowMs: this.clock.now(), watch: this.successors };
     const isNew = question !== this.last.question;
     if (!isNew && this.clock.monotonic() - this.last.atMs < CHECK_MS) return false;
@@ -115,7 +115,6 @@ export class FenceWatch {
       // Backups without their record may be from before the order book left this target and returned.
       const own = this.result === undefined ? await this.archive.fence.inspect() : undefined;
       if (own?.mayHaveContinued && (await this.archive.lastBackupMs()) > 0) await markLost(own);
-      if (own && promotedFrom && earlier.length === 0) await repeatPromotion(own, promotedFrom);
       // A published check counts as lineage, so none is published before the admission. That holds for one target only.
       const isAdmitted = lineage.length > 0 && !this.hasLeft(lastCheck);
       if (!hasOwnData && earlier.length === 0 && !isAdmitted) await admitFirstStart(this.archive, start);
@@ -210,13 +209,15 @@ export class FenceWatch {
   /** Rejects if the members must not accept commands. Without a standby, they do not need a writable record. */
   private async keepRecord(lineage: Lineage, earlier: Archive[], questions: FenceQuestions): Promise<void> {
     const { archive } = this;
-    const { lastCheck, timeoutSeconds, isRunning = false } = questions;
+    const { lastCheck, timeoutSeconds, isRunning = false, promotedFrom } = questions;
     const wasCheckedHere = lastCheck?.folders.at(-1) === archive.path && !this.hasMoved(lastCheck);
     const isFirstContact = !(wasCheckedHere && isRunning) && (await archive.range()) === undefined;
     const isNewTarget = isFirstContact && !(await requireEnd(archive, earlier, questions));
     const loss = await this.findLoss(lineage, earlier, questions);
     if (loss !== undefined) throw loss;
     const continued = isNewTarget ? await admitData(archive, earlier, questions) : undefined;
+    const isFirst = isNewTarget && earlier.length === 0 && [undefined, promotedFrom?.folder].includes(continued);
+    if (isFirst && promotedFrom !== undefined) await repeatPromotion(lineage.own, promotedFrom);
     if (wasCheckedHere && lastCheck.writer?.isClaimed === true && !isClaimed(lineage.own.entry))
       this.lostAtMs = this.clock.now();
     await this.writer.maintain(lineage, continued ?? earlier.at(-1)?.path, timeoutSeconds).catch((error: Error) => {

@@ -5,7 +5,7 @@ import { errors } from '../../errors.ts';
 import type { Archive, FenceState } from '../archive.ts';
 import { skippedSequence } from '../continue-history.ts';
 import type { LeaseWatch } from '../ownership/lease.ts';
-import { isClaimed, isClosed } from '../ownership/record.ts';
+import { isClosed } from '../ownership/record.ts';
 import { type Follower, successionOf } from '../ownership/succession.ts';
 import type { Primary } from '../standby/primary.ts';
 
@@ -31,7 +31,7 @@ export async function recordPromotion(standby: Follower, primary: Primary, lastA
 /** Records a promotion in the target of `own`, if the standby has read a replica of it or the record was lost since. */
 export async function repeatPromotion({ archive: own, entry }: FenceState, { folder, sequence }: Successor) {
   const source = own.other(folder);
-  if (isClaimed(entry) || entry.predecessor !== undefined || (await source.range()) === undefined) return;
+  if (entry.predecessor !== undefined || (await source.range()) === undefined) return;
   const closed = { fence: `${own.history}-promotion`, successor: { folder: own.path, sequence } };
   const { successor } = await source.fence.update((stored) => (isClosed(stored) ? {} : closed));
   if (successor?.folder === own.path) await own.fence.update(() => ({ predecessor: folder }));
