@@ -16,7 +16,7 @@ export function planRestoreInPlace(book: OrderBook, target: RecoveryTarget): Res
   const remedy = currentCondition(book, 'Transitioning')?.message;
   // No backup pod runs after a failed restore, so the status has no range against which to check the target.
   if (hasFailed && target.backup === undefined && remedy !== undefined) throw new Error(remedy);
-  const { target: formerTarget, uid, toSequence, toTime } = recoveryPoint(book, target);
+  const { target: formerTarget, uid, toSequence, toTime } = recoveryPoint(book, target, book.status?.sequence);
   if (formerTarget !== undefined)
     throw new Error(`Backup ${target.backup?.metadata.name} is in a former backup target. Restore it under a new name`);
   // Without a UID, the backup pod selects the timeline that holds the target.
@@ -43,6 +43,10 @@ export async function restoreInPlace(
   const { name } = book.metadata;
   checkPhase(book, 'restore');
   const restore: RestoreRequest = { ...planRestoreInPlace(book, target), ...(force && { force }) };
+  // A request that had to wait for the demotion would start by surprise when that is withdrawn.
+  const isUndo = force === true && currentCondition(book, 'Ready')?.reason === 'FenceMissing';
+  if (bookRequests.read(book).demote === restore.replaces && !isUndo)
+    throw new Error(`OrderBook ${name} is being demoted. Remove the annotation ${bookRequests.keyOf('demote')} first`);
   if (dryRun) {
     if (book.status?.phase !== undefined && showPreflight(session, book, 'restore'))
       await tryRestore(session, book, restore, timeout);
@@ -51,7 +55,7 @@ export async function restoreInPlace(
   let attempt = '';
   const showWarnings = warningsOnce(session);
   const { status } = await requestTransition(session, book, {
-    request: { restore },
+    request: { restore, ...(isUndo && { demote: undefined }) },
     what: 'to be restored',
     timeoutSeconds: timeout,
     isDone(latest) {

@@ -57,11 +57,14 @@ export function planRestore(source: OrderBook, name: string, target: RecoveryTar
   return { book: { apiVersion: source.apiVersion, kind: source.kind, metadata: { namespace, name }, spec }, warnings };
 }
 
-/** Returns the history and the state that `target` selects. Throws if it is outside the backups. */
-export function recoveryPoint(source: OrderBook, target: RecoveryTarget): RecoveryPoint {
+/**
+ * Returns the history and the state that `target` selects. Throws if it is outside the backups, except for commands up to
+ * `accepted`, which the backup pod may have archived since its last report.
+ */
+export function recoveryPoint(source: OrderBook, target: RecoveryTarget, accepted = '0'): RecoveryPoint {
   if (source.spec.backup === undefined && target.backup?.status?.target === undefined)
     throw new Error(`OrderBook ${source.metadata.name} has no backups, because spec.backup is not set`);
-  return target.backup === undefined ? pointInRange(source, target) : pointOf(target.backup, source);
+  return target.backup === undefined ? pointInRange(source, target, BigInt(accepted)) : pointOf(target.backup, source);
 }
 
 function pointOf({ metadata: { name }, spec, status }: Backup, source: OrderBook): RecoveryPoint {
@@ -91,6 +94,7 @@ function formerPlace(
 function pointInRange(
   { metadata: { name }, spec, status }: OrderBook,
   { toTime, toSequence }: RecoveryTarget,
+  accepted: bigint,
 ): RecoveryPoint {
   if (status?.backup === undefined) throw new Error(`OrderBook ${name} has not reported a completed backup yet`);
   const { uid, firstTime, lastTime, firstSequence, lastSequence } = status.backup;
@@ -102,7 +106,7 @@ function pointInRange(
       throw new UsageError(`--to-sequence must be a whole number, not "${toSequence}"`);
     const sequence = BigInt(toSequence);
     const earliest = hasPredecessors ? 1n : BigInt(firstSequence);
-    if (sequence >= earliest && sequence <= BigInt(lastSequence)) return { uid, toSequence };
+    if (sequence >= earliest && (sequence <= BigInt(lastSequence) || sequence <= accepted)) return { uid, toSequence };
     throw outside(toSequence, firstSequence, lastSequence);
   }
   if (toTime === undefined) return { uid };

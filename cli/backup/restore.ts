@@ -61,7 +61,7 @@ export async function restore(
     `OrderBook ${name} is ready, restored to sequence ${status?.recovery?.sequence} (${status?.recovery?.time}).`,
   );
   if ((toTime ?? toSequence ?? backup) === undefined || book.spec.balances === undefined) return;
-  const report = `kubectl exec ${name}-0 -n ${namespace} -c order-book -- cat /data/book.restore.txt`;
+  const report = `kubectl exec ${name}-0 -n ${namespace} -c order-book -- node -p "fs.readFileSync('/data/book.restore.txt', 'utf8')"`;
   session.warn(`Accounts whose withdrawal was undone are blocked. To list them, run: ${report}`);
 }
 

@@ -32,6 +32,15 @@ test('a promotion is complete when a member leads', () => {
   expect(promotionProgress(bookWith({ members: [{ role: 'Leader' }, { role: 'Starting' }] }))).toHaveProperty('done');
 });
 
+test('the promotion of a single member is complete only after its restart', () => {
+  const single = (status: string) => {
+    const book = bookWith({ members: [{ role: 'Leader' }], conditions: [{ type: 'Ready', status, message: '' }] });
+    return promotionProgress({ ...book, spec: { ...book.spec, replicas: 1 } });
+  };
+  expect(single('False')).toHaveProperty('waiting');
+  expect(single('True')).toHaveProperty('done');
+});
+
 test('a promotion after a refused one is a new request', async () => {
   const metadata = { name: 'spot', uid: 'u', annotations: { 'sluice.dev/promote': 'u' } };
   const refused = { ...reporting('Ready', 'False', 'PromotionRefused'), metadata };

@@ -31,13 +31,13 @@ function refusal(book: OrderBook): Error {
   return new Error(`cannot promote ${book.metadata.name}: ${currentCondition(book, 'Ready')?.message}`);
 }
 
-/** Is done when the first member accepts orders, which is before the others have joined. */
+/** Is done when the first member accepts orders, before the others have joined. A single member must restart first. */
 export function promotionProgress(book: OrderBook): Progress<OrderBook> {
   rejectStalled(book);
   const isServing = book.status?.members?.some(({ role }) => role === 'Leader') === true;
-  return isServing && book.status?.phase !== 'CheckingFence'
-    ? { done: book }
-    : waitingOn(currentCondition(book, 'Ready'));
+  const ready = currentCondition(book, 'Ready');
+  const isOpen = book.spec.replicas === 1 ? ready?.status === 'True' : book.status?.phase !== 'CheckingFence';
+  return isServing && isOpen ? { done: book } : waitingOn(ready);
 }
 
 /** A refusal lasts until the standby has seen its request withdrawn. */
@@ -64,6 +64,8 @@ export async function promote(
   checkPromotion(book, force);
   if (dryRun) {
     const { sequence, time } = book.status?.recovery ?? {};
+    if (!force)
+      session.progress('The promotion is refused if the primary is still running, which this does not check.');
     return session.print(`OrderBook ${name} was not changed (dry run). It has reached sequence ${sequence} (${time}).`);
   }
   const request = (history: string | undefined): Promise<void> =>

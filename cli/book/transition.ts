@@ -1,8 +1,8 @@
 import { OrderBook } from '@sluice/api';
-import { bookRequests, isPatchApplied, type ValuesOf } from '@sluice/contract';
+import { bookRequests, currentHistory, isPatchApplied, type ValuesOf } from '@sluice/contract';
 import { keyOf } from '@sluice/runtime';
 import { PendingError } from '../plugin/errors.ts';
-import { currentCondition } from '../plugin/readiness.ts';
+import { currentCondition, waitingOn } from '../plugin/readiness.ts';
 import { getNamed } from '../plugin/references.ts';
 import type { Session } from '../plugin/session.ts';
 import { type Progress, waitFor } from '../plugin/wait.ts';
@@ -15,7 +15,7 @@ export async function annotate({ client }: Session, book: OrderBook, requests: R
 }
 
 export interface TransitionRequest {
-  readonly request: Pick<Requests, 'restore'> | Pick<Requests, 'demote'>;
+  readonly request: Pick<Requests, 'restore' | 'demote'>;
   /** What the command waits for, such as `to be demoted`. */
   readonly what: string;
   readonly timeoutSeconds: number;
@@ -40,7 +40,9 @@ export async function requestTransition(
     if (isDone(latest)) return { done: latest };
     const state = currentCondition(latest, 'Transitioning');
     // The request stays, so that the order book keeps reporting the orders that only it has.
-    if (state?.reason === 'PromotedEarly') throw new Error(state.message);
+    if (kind === 'demote' && state?.reason === 'PromotedEarly') throw new Error(state.message);
+    if (state === undefined && currentHistory(latest) !== currentHistory(book))
+      return waitingOn(currentCondition(latest, 'Ready'));
     if (state === undefined || state.message === earlier?.message)
       return { waiting: 'the operator has not responded yet' };
     if (!REFUSALS.includes(state.reason)) return { waiting: state.message };

@@ -75,7 +75,8 @@ export function explainConflict(observed: Effective, conflict: OwnershipConflict
     data === 'Behind' ? 'its volumes end before their backups do' : 'its name has another history in the backup target';
   const state =
     lastTime === undefined ? 'which has no backups there that can be continued' : `last backed up at ${lastTime}`;
-  const writer = isLive === true ? ' Its order book was running within the last minute.' : '';
+  const writer =
+    isLive === true ? ' Its order book was running within the last minute, so it cannot be continued yet.' : '';
   const found = `The order book accepts no orders, because ${cause}: ${folder}, ${state}.${writer}`;
   // The standby would refuse to take over a live history.
   const actions = actionsFor(observed, conflict).filter((action) => action !== 'restore' || isLive !== true);

@@ -553,6 +553,28 @@ test('a watermark shows an earlier book whose record was lost before its first s
   await reaches(east, 'EarlierHistory');
 });
 
+test('an undo starts if the same edit withdraws a demotion that came too late', options, async () => {
+  const { user, east, west, record, act, promote, reaches, serves, until, createStandby } = await startSites();
+  await createStandby();
+  east.startOutage('target', 100_000);
+  await promote(west);
+  await serves(west);
+  await reaches(east, 'Fenced');
+  await act(east, 'demote');
+  await reaches(east, 'PromotedEarly', 'Transitioning');
+  await user.remove(west, { withVolumes: true });
+  const [, key = '', id = ''] = /(\S+remove-fence)=(\w+)/.exec(east.condition('Ready')?.message ?? '') ?? [];
+  await user.annotate(east, { [key]: id });
+  await reaches(east, 'FenceMissing');
+  const [, toSequence] = /--to-sequence (\d+)/.exec(east.condition('Ready')?.message ?? '') ?? [];
+  expect(Number(toSequence)).toBeLessThanOrEqual(Number(east.book?.status?.sequence));
+  record.undidPromotion(east);
+  const restore = JSON.stringify({ replaces: east.book?.metadata.uid, toSequence, force: true });
+  await user.annotate(east, { [transitionKeys.restore]: restore, [transitionKeys.demote]: null });
+  await until(() => east.book?.status?.recovery?.sequence === toSequence);
+  await serves(east);
+});
+
 test('the answer to a lost history does not hold for a later loss', options, async () => {
   const { user, world, east, west, record, promote, reaches, until, serves, createStandby } = await startSites();
   await createStandby();

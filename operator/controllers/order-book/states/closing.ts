@@ -19,5 +19,6 @@ export function advanceClosing({ book, backup }: Observed, current: Closing): Tr
   if (fenceCheck?.writer?.isSuperseded === true)
     return proceed({ ...current, step: 'DeletingVolumes' }, 'The backup history is closed.');
   const mayBePromoted = isFenced === true || (conflict?.type === 'HistoryLost' && !mayUndo);
-  return mayBePromoted ? ENDED : proceed(current, 'Waiting for the backup pod to close the backup history.');
+  const lease = mayUndo ? ', and for the lease of any promoted order book to expire' : '';
+  return mayBePromoted ? ENDED : proceed(current, `Waiting for the backup pod to close the backup history${lease}.`);
 }
