@@ -40,6 +40,7 @@ const document = time.chain((at) => {
     { id: 't', folder: 'ns/spot/u', toTime: at },
     { symbols: [{ name: 'A', tickSize: '1', lotSize: '1' }], assets: [] },
     { uid: 'u', timeline: 2 },
+    { folder: 'ns/spot/u', sequence: 7 },
     { type: 'EarlierHistory', folder: 'ns/spot/u', lastTime: at },
     { replaces: 'u', uid: 'v', toSequence: 7 },
     { fromSequence: 1, fromTime: at, toSequence: 7, toTime: at, gaps: 0 },
