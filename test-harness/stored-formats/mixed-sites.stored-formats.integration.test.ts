@@ -15,7 +15,7 @@ test.for(['primary', 'standby'])(
   'if only the %s is upgraded, the standby is unconfirmed, and a forced promotion stops the primary',
   { tags: LONG_TAG, timeout: 300_000 },
   (upgraded) =>
-    withCommit({ commit: PREVIOUS_RELEASE }, async (released) => {
+    withCommit({ commit: PREVIOUS_RELEASE, hasOwnPackages: true }, async (released) => {
       const primary = upgraded === 'primary' ? workingTree : released;
       const standby = upgraded === 'standby' ? workingTree : released;
       const { BackupRig, FOLDER } = await primary.load<typeof Rigs>(`${BOOK}/backup/testing/backup-rig.ts`);
@@ -57,11 +57,13 @@ test.for(['primary', 'standby'])(
         folder: 'ns/spot/west',
         sequence,
       });
-      // The former primary becomes a standby of the promoted book, so it must read that book's snapshots.
+      // The former primary follows the promoted book only once it is upgraded, because 1.0.0 cannot keep the skipped IDs.
       const { encodeExchange } = await standby.load<typeof Snapshots>(`${BOOK}/log/snapshot.ts`);
+      const snapshot = encodeExchange(promoted?.exchange ?? expect.unreachable());
       const { decodeExchange } = await primary.load<typeof Snapshots>(`${BOOK}/log/snapshot.ts`);
-      const { lastRestore } = decodeExchange(encodeExchange(promoted?.exchange ?? expect.unreachable()));
-      expect(lastRestore).toEqual({ sequence: sequence + 1e10, toSequence: sequence });
+      if (primary === released) expect(() => decodeExchange(snapshot)).toThrow('only a later version');
+      const current = await workingTree.load<typeof Snapshots>(`${BOOK}/log/snapshot.ts`);
+      expect(current.decodeExchange(snapshot).lastRestore).toEqual({ sequence: sequence + 1e10, toSequence: sequence });
       await rig.stop();
     }),
 );
