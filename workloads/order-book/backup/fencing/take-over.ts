@@ -7,7 +7,7 @@ import { skippedSequence } from '../continue-history.ts';
 import type { LeaseWatch } from '../ownership/lease.ts';
 import { isClosed } from '../ownership/record.ts';
 import { type Follower, successionOf } from '../ownership/succession.ts';
-import type { Primary } from '../standby/primary.ts';
+import { hasStopped, type Primary } from '../standby/primary.ts';
 
 // How the ownership record shows that one order book has replaced another. Each function can be repeated after a crash.
 
@@ -18,7 +18,7 @@ export async function recordPromotion(standby: Follower, primary: Primary, lastA
     promotions: [...new Set(entry.promotions).add(standby.recoveryId)],
   }));
   const earlierPromotions = promotions.length - 1;
-  const isGapless = open.at(-1)?.stoppedAt === lastArchived && earlierPromotions === 0 && floor <= lastArchived;
+  const isGapless = hasStopped(primary, lastArchived) && earlierPromotions === 0 && floor <= lastArchived;
   const silentMs = open.at(-1)?.mayHaveContinued ? nowMs - (await source.lastBackupMs()) : 0;
   const unarchived = isGapless ? undefined : { floor, promotions: earlierPromotions, silentMs };
   const lastUsedId = unarchived === undefined ? lastArchived : skippedSequence(lastArchived, unarchived);

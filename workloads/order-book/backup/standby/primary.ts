@@ -49,6 +49,11 @@ export async function findPrimary(start: Archive, self: Follower, request: Stand
   };
 }
 
+/** Whether all members of the primary are paused after command `sequence`. */
+export function hasStopped({ open }: Primary, sequence: number | undefined): boolean {
+  return sequence !== undefined && open.at(-1)?.stoppedAt === sequence;
+}
+
 /** Returns the links up to the history to follow. Rejects if another standby's promotion leaves none. */
 async function followPromotions(links: Link[], self: Follower, isRequested: boolean): Promise<Link[]> {
   for (const [index, { archive, endsWith, holder, successor, id }] of links.entries()) {

@@ -13,7 +13,7 @@ import { resultOf } from '../recover.ts';
 import { ContinuousRestore, type Restored } from '../restore.ts';
 import { uncheckedAccounts } from '../restore-warnings.ts';
 import { type Problem, problemOf } from '../service/lease-report.ts';
-import { findPrimary, type Primary } from './primary.ts';
+import { findPrimary, hasStopped, type Primary } from './primary.ts';
 import type { ReportStandby, StandbyDirectives } from './standby-lease.ts';
 
 export interface StandbyOptions extends Follower {
@@ -185,9 +185,4 @@ export class Standby {
       return { isPromotionRequested: false };
     }
   }
-}
-
-/** Whether all members of the primary are paused after command `sequence`. */
-function hasStopped({ open }: Primary, sequence: number | undefined): boolean {
-  return sequence !== undefined && open.at(-1)?.stoppedAt === sequence;
 }
