@@ -16,6 +16,7 @@ const tones: Readonly<Record<State, Tone>> = {
   Progressing: 'busy',
   Hibernated: 'idle',
   Standby: 'idle',
+  Demoted: 'idle',
   Expired: 'idle',
   Unknown: 'idle',
   Degraded: 'bad',

@@ -104,6 +104,11 @@ describe('conditions', () => {
     ['Backup: expired', 'Expired (Expired)'],
   ] as const)('%s is %s', ([situation, expected]) => expect(verdict(assessState(situation))).toBe(expected));
 
+  test('a demoted order book is not Ready, although its pods are', () => {
+    const status = { conditions: [condition('Ready', 'False', 'Demoted')] };
+    expect(verdict(assessState('OrderBook: ready', { status }))).toBe('Demoted (Demoted)');
+  });
+
   test('every failure of backups or publishing is a problem with a next step, even during hibernation', () => {
     const sections = conditionReasons.filter(({ type }) => ['BackedUp', 'BackupVerified', 'Published'].includes(type));
     for (const ready of [condition('Ready', 'True', 'LeaderServes'), condition('Ready', 'False', 'Hibernated')]) {

@@ -24,7 +24,16 @@ const MAX_WARNINGS = 5;
 const schedulingReasons = ['Unschedulable', 'SchedulerError'];
 
 export type State =
-  'Ready' | 'Starting' | 'Progressing' | 'Hibernated' | 'Standby' | 'Expired' | 'Degraded' | 'Unavailable' | 'Unknown';
+  | 'Ready'
+  | 'Starting'
+  | 'Progressing'
+  | 'Hibernated'
+  | 'Standby'
+  | 'Demoted'
+  | 'Expired'
+  | 'Degraded'
+  | 'Unavailable'
+  | 'Unknown';
 
 export interface Assessment {
   readonly kind: string;
@@ -161,7 +170,7 @@ function stateOf(observed: Observed, { causes, staleness, symptoms }: Explanatio
   if (staleness !== undefined) return isProblem(staleness) ? 'Unknown' : 'Progressing';
   if (isHibernated(resource)) return 'Hibernated';
   const { reason } = conditionOf(resource, 'Ready') ?? {};
-  if (reason === 'Standby' || reason === 'Expired') return reason;
+  if (reason === 'Standby' || reason === 'Demoted' || reason === 'Expired') return reason;
   const isChanging =
     conditionOf(resource, 'Reconciling')?.status === 'True' || resource.metadata.deletionTimestamp !== undefined;
   return isChanging || symptoms.length > 0 ? 'Progressing' : 'Ready';
