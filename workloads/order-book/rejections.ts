@@ -124,7 +124,7 @@ const table = {
     sentence: 'A stop order cannot be amended before it is triggered. Cancel it and place a new one.' },
   accountBlocked: { code: 'SLUICE_ACCOUNT_BLOCKED', status: 403, binary: 42, record: 17,
     commands: TRADING, title: "The account's kill switch is on",
-    sentence: "The account's kill switch is on. It cannot place or amend orders until an administrator turns the switch off." },
+    sentence: "The account's kill switch is on, by request or after a restore. It cannot place or amend orders until an administrator unblocks it." },
   alreadyExpired: { code: 'SLUICE_ALREADY_EXPIRED', status: 400, binary: 43, record: 18,
     commands: PLACING, title: "The order's expiry time has already passed",
     sentence: 'expiresTime must be in the future.' },
