@@ -29,9 +29,8 @@ roleRef:
 subjects:
   - { kind: ServiceAccount, name: kube-network-policies, namespace: kube-system }
 ---
-# The daemon uses nftables to queue the first packet of each connection. A kernel without CONFIG_NFT_QUEUE may still support
-# the equivalent iptables target. Nothing else uses the `security` table, so it can be replaced as a whole. If both
-# mechanisms work, a packet is evaluated twice with the same result.
+# Queues the first packet of each connection for the daemon, also on a kernel without CONFIG_NFT_QUEUE. Nothing else uses
+# the `security` table, so it can be replaced as a whole.
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -77,16 +76,14 @@ spec:
           image: IMAGE
           imagePullPolicy: IfNotPresent
           args:
-            - --hostname-override=$(NODE_NAME)
+            # The daemon would rewrite its own nftables rules whenever a pod of its node changes, and the kernel then drops
+            # all queued packets. With the name of no node, it only evaluates the packets that the rule above queues.
+            - --hostname-override=none
             - --nfqueue-id=98
             - --disable-nri
             # Allow traffic while the daemon restarts. This test cluster does not need enforcement during restarts.
             - --fail-open
             - --metrics-bind-address=127.0.0.1:9080
-          env:
-            - name: NODE_NAME
-              valueFrom:
-                fieldRef: { fieldPath: spec.nodeName }
           resources:
             # Every new connection waits for this daemon. With a lower request than the workloads, it gets so little CPU
             # time on a busy node that connecting takes seconds.
