@@ -10,7 +10,13 @@ import { createStandby, startExternalStores, waitForStandby } from './operator-u
 import { installRelease, migrateToChart, withPreviousRelease } from './operator-upgrade/installation.ts';
 import { type RequestCounts, startLoad } from './operator-upgrade/load.ts';
 import { restartedPods } from './operator-upgrade/restarts.ts';
-import { failOverPinned, runningVersions, upgradeFleet } from './operator-upgrade/versions.ts';
+import {
+  failOverPinned,
+  PORTAL_VERSION,
+  releasePortal,
+  runningVersions,
+  upgradeFleet,
+} from './operator-upgrade/versions.ts';
 import { NAMESPACE, Workloads } from './operator-upgrade/workloads.ts';
 
 const WARM_UP_ORDERS = 100;
@@ -36,7 +42,9 @@ drill('an upgrade of the operator restarts no pod and fails no request', ['opera
     const historyImage = await during(screen, `release ${PREVIOUS_RELEASE}`, () => installRelease(tree));
     await kubectl('create', 'namespace', NAMESPACE);
     const { bucket, changes } = await startExternalStores(context);
-    await during(screen, 'workloads', () => workloads.create({ ...changes, shop: { image: images['go-app'] } }));
+    const app = { image: images['go-app'] };
+    await during(screen, 'workloads', () => workloads.create({ ...changes, shop: app, portal: app }));
+    await during(screen, 'fleet release', (step) => releasePortal(context, step));
     await workloads.fund();
     await workloads.deposit('before', '9000000000');
     await during(screen, 'standby', () => createStandby(context, bucket));
@@ -93,6 +101,7 @@ drill('an upgrade of the operator restarts no pod and fails no request', ['opera
     'pinned-book': [PREVIOUS_RELEASE],
     'pinned-numbers': [PREVIOUS_RELEASE],
   });
+  expect(await kubectl('-n', NAMESPACE, 'get', 'appd/portal', '-o=jsonpath={.status.version}')).toBe(PORTAL_VERSION);
   const { failed } = between(atStart, afterWorkloads);
   expect({ failed, ...violations }, afterWorkloads.failures.join('\n')).toEqual({
     failed: 0,

@@ -7,19 +7,24 @@ import type { Drill } from '../../fixtures/drill.ts';
 import { NAMESPACE as namespace, STANDBY_NAMESPACE } from './workloads.ts';
 
 const patience = { limitMs: 1_200_000, everyMs: 2_000 };
+export const PORTAL_VERSION = '1.5.0';
 const pinnedBook = { namespace, name: 'pinned-book' };
 const pinnedCounter = { namespace, name: 'pinned-numbers' };
 
+/** Moves the application `portal` to a version that its spec does not name, as only the previous release can. */
+export function releasePortal(drill: Drill, step: Step): Promise<void> {
+  const release = { kinds: ['AppDeployment'], version: PORTAL_VERSION, image: drill.images['go-app'] };
+  return runFleetUpgrade(drill, { ...release, namespaces: [namespace], soakSeconds: 0 }, step);
+}
+
 /** Moves every book and counter that has opted in to this release. */
-export async function upgradeFleet({ client, kubectl }: Drill, step: Step): Promise<void> {
+export function upgradeFleet(drill: Drill, step: Step): Promise<void> {
+  const pace = { soakSeconds: 10, allowUncheckedErrors: true, maxConcurrent: 2 };
+  return runFleetUpgrade(drill, { version: RELEASE, namespaces: [namespace, STANDBY_NAMESPACE], ...pace }, step);
+}
+
+async function runFleetUpgrade({ client, kubectl }: Drill, spec: object, step: Step): Promise<void> {
   const metadata = { name: 'operator-upgrade' };
-  const spec = {
-    version: RELEASE,
-    namespaces: [namespace, STANDBY_NAMESPACE],
-    soakSeconds: 10,
-    allowUncheckedErrors: true,
-    maxConcurrent: 2,
-  };
   await client.create(FleetUpgrade, {
     apiVersion: 'sluice.dev/v1alpha1',
     kind: 'FleetUpgrade',

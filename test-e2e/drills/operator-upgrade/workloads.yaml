@@ -9,6 +9,15 @@ spec:
   drain: { deadlineSeconds: 900 }
 ---
 apiVersion: sluice.dev/v1alpha1
+kind: AppDeployment
+metadata: { name: portal }
+spec:
+  version: "1.0.0"
+  upgrade: Fleet
+  replicas: 1
+  ports: [{ name: http, containerPort: 8080 }]
+---
+apiVersion: sluice.dev/v1alpha1
 kind: SequenceCounter
 metadata: { name: invoices }
 spec:
