@@ -13,7 +13,7 @@ const LIMIT = { baseMib: 512, ordersIncluded: 250_000, bytesPerOrder: 1_024, bal
 
 /**
  * At the peak rate, the Raft sidecar uses up to a fifth of the order-book container's CPU time. At low rates it uses a
- * larger share, because each command has its own disk sync. See docs/performance/capacity.md.
+ * larger share, because each command has its own disk sync.
  */
 const BOOK_CPU_PER_SIDECAR_CPU = 5;
 const LOW_RATE_MILLICORES = 50;
