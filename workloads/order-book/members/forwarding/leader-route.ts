@@ -36,9 +36,9 @@ export function leaderOf(route: LeaderRoute, tries: number): string | undefined 
   return id === '' ? undefined : id;
 }
 
-/** The rejection of a request that has waited ELECTION_MS for a leader. */
+/** The rejection of a request that has waited ELECTION_MS for a leader, or for a paused leader to resume. */
 export class NoLeaderError extends CodedError {
   constructor() {
-    super(errors.notLeader, 'The request was rejected because the order book has no leader. Retry later.');
+    super(errors.notLeader, 'The request was rejected because no leader accepted it in time. Retry later.');
   }
 }
