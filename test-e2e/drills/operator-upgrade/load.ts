@@ -16,8 +16,7 @@ const BOOKS = ['spot', 'futures', 'pinned-book'];
 const COUNTERS = ['invoices', 'tickets', 'pinned-numbers'];
 /** For each book. Two cores must carry this load, Kubernetes and 30 pods, and still start their replacements. */
 const ORDERS_PER_SECOND = 10;
-/** Each poll starts a kubectl for every client, on the same cores. */
-const POLL_MS = 10_000;
+const POLL_MS = 2_000;
 
 /** Cumulative counts over all clients. A request counts as failed even if its retry succeeded. */
 export interface RequestCounts {
@@ -70,16 +69,16 @@ export async function startLoad(
   return {
     async countsAfter(more) {
       await Promise.all(books.map((book) => waitForResponses(book, more, POLL_MS)));
-      const orders = await Promise.all(books.map(lastLine));
-      const numbers = await Promise.all(counters.map(lastLine));
-      const requests = await lastLine(app);
+      const orders = await Promise.all(books.map((book) => book.lastLine()));
+      const numbers = await Promise.all(counters.map((counter) => counter.lastLine()));
+      const requests = await app.lastLine();
       const counts = [
         ...orders.map(({ answers, rejected, connectionErrors, failures }, index) => {
           return { name: BOOKS[index], requests: answers, failed: rejected + connectionErrors, failures };
         }),
         ...numbers.map((line, index) => ({ ...line, name: COUNTERS[index], requests: line.answers })),
         { ...requests, name: 'shop', failures: Object.keys(requests.why) },
-        { ...(await lastLine(bot)), name: 'bot' },
+        { ...(await bot.lastLine()), name: 'bot' },
       ];
       return {
         requests: sum(counts.map((one) => one.requests)),
@@ -102,10 +101,4 @@ export async function startLoad(
       };
     },
   };
-}
-
-async function lastLine<Line>(pod: ClientPod<Line>): Promise<Line> {
-  const line = (await pod.lines()).at(-1);
-  if (line === undefined) throw new Error('a client pod has no output');
-  return line;
 }
