@@ -90,7 +90,7 @@ async function startCounter({ client, kubectl, namespace, images }: Drill, name:
   const pod = { name: `${name}-client`, cpu: '100m' };
   const options = { namespace, counter: name, image: images['node-app'], isLight: true, pod };
   const flow = await startNumberFlow(client, kubectl, options);
-  await waitForResponses(flow, 320);
+  await waitForResponses(flow, 100);
   return {
     finish: () =>
       finishClientPod(
