@@ -92,7 +92,7 @@ function operation(route: RouteOptions, method: string, path: string, secured: b
     ...(schema.body !== undefined && {
       requestBody: {
         required: !mayBeNull(schema.body),
-        content: { 'application/json': { schema: described(schema.body) } },
+        content: { 'application/json': { schema: schema.body } },
       },
     }),
     responses: { ...successResponses(schema), ...problems(route, schema, requiresToken) },
@@ -110,7 +110,7 @@ function successResponses({ response = { 200: {} } }: RouteSchema): Record<strin
   const entries = Object.entries(response).map(([code, body]) => {
     const { description = 'The request succeeded.' } = body as { description?: string };
     // A protocol upgrade has no response body.
-    const content = code === '101' ? {} : { content: { 'application/json': { schema: described(body) } } };
+    const content = code === '101' ? {} : { content: { 'application/json': { schema: body } } };
     return [code, { description, ...content }] as const;
   });
   return Object.fromEntries(entries);
@@ -169,34 +169,11 @@ function parameters(
     name,
     in: location,
     required: location === 'path' || required.includes(name),
-    schema: described(property),
+    schema: property,
   }));
 }
 
 /** OpenAPI requires every `{parameter}` in a path to be declared, even if the route validates it itself. */
 function pathParameters(path: string): Record<string, object> {
   return Object.fromEntries(Array.from(path.matchAll(/\{(\w+)\}/g), ([, name = '']) => [name, text]));
-}
-
-/**
- * Converts a schema to JSON Schema 2020-12, which OpenAPI 3.1 uses. The validator uses an older draft, in which a tuple
- * is an array of `items`.
- */
-function described(schema: object): object {
-  const words = Object.entries(schema).flatMap(([word, value]): [string, unknown][] => {
-    if (word === 'additionalItems') return [];
-    if (word === 'items' && Array.isArray(value)) {
-      return [
-        ['prefixItems', value.map((item: object) => described(item))],
-        ['items', false],
-      ];
-    }
-    return [[word, describedValue(value)]];
-  });
-  return Object.fromEntries(words);
-}
-
-function describedValue(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(describedValue);
-  return typeof value === 'object' && value !== null ? described(value) : value;
 }

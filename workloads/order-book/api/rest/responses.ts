@@ -88,7 +88,9 @@ export const repeatedOcoResponse = described(
   ocoResponse,
 );
 
-const levels = Type.Array(Type.Tuple([decimal('Price.'), decimal('Quantity.')]), {
+// Not a tuple, whose syntax differs between the serializer's JSON Schema draft and OpenAPI 3.1.
+const level = Type.Array(decimal('The price, and then the quantity.'), { minItems: 2, maxItems: 2 });
+const levels = Type.Array(level, {
   description: 'Price levels as [price, quantity], best price first.',
 });
 export const depthResponse = object({
