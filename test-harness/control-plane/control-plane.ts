@@ -169,6 +169,8 @@ function startControllers(setting: Setting): ServerProcess {
     '--authentication-skip-lookup',
     `--service-account-private-key-file=${join(directory, 'sa.key')}`,
     '--use-service-account-credentials',
+    // It would mark a terminating pod as failed, because no pod has a node, while a test still runs the pod's process.
+    '--controllers=*,-pod-garbage-collector-controller',
     '--leader-elect=false',
     '--bind-address=127.0.0.1',
     `--secure-port=${ports.controllers}`,

@@ -45,6 +45,7 @@ export interface MovableLedgerOptions {
 
 /** The timeout for best-effort calls, which are not worth a long wait. */
 const BEST_EFFORT_MS = 250;
+const LAST_MIRROR_MS = 2_000;
 const EXTERNAL_TIMEOUT_MS = 5_000;
 const MAX_ATTEMPTS = 5;
 
@@ -65,6 +66,7 @@ export class MovableLedger implements Ledger {
   /** The ID of the Lease, which identifies the ledger in either store. */
   private id = '';
   private lostReason: string | undefined;
+  private isClosed = false;
   /** Maps each ledger record to the copy of the ledger that it was read from or written to. */
   private readonly copies = new WeakMap<LedgerRecord, Copy>();
 
@@ -110,7 +112,13 @@ export class MovableLedger implements Ledger {
     return this.useCopy(await this.replace(copy, record, signal)).version;
   }
 
+  /** First mirrors the numbers that this replica has returned, because no other replica may be left to do so. */
   async close(): Promise<void> {
+    if (this.isClosed) return;
+    this.isClosed = true;
+    const limit = { signal: new AbortController().signal, timeoutMs: LAST_MIRROR_MS, what: 'the last ledger mirror' };
+    if (this.at === 'away')
+      await withDeadline(this.options.clock, limit, (limited) => this.tend(limited)).catch(() => undefined);
     await Promise.all([this.options.home.close(), this.options.away.close()]);
   }
 

@@ -207,7 +207,7 @@ class Replica {
     if (this.isAlive) {
       this.isAlive = false;
       this.over.abort();
-      void this.parts?.driver.close();
+      this.parts?.driver.halt();
       this.parts = undefined;
       this.simulation.clock.setTimer(800, () => this.start());
     }
