@@ -49,9 +49,11 @@ export async function tradeUnderFaults(
     NATS: () => restart(nats),
     serve: () => restart(api),
   });
+  let isSaverBlocked = false;
   const tradeUntil = async (goal: number): Promise<void> => {
     for (let made = trader.ledger.trades; made.length < goal;) {
-      await wallet.save(Math.floor(random() * 200) - 99.5);
+      const euros = Math.floor(random() * 200) - 99.5;
+      await wallet.save(isSaverBlocked ? Math.abs(euros) : euros);
       await trader.trade(Math.min(goal - made.length, 1 + Math.floor(random() * MAX_TRADES_PER_ORDER)));
     }
   };
@@ -74,6 +76,8 @@ export async function tradeUnderFaults(
       if (round === Math.min(2, rounds)) {
         announce('restoring in place');
         await restoreBook(environment, trader, tradeMore);
+        // The restore has undone withdrawals, so the account can make no new one.
+        isSaverBlocked = true;
       }
     }
     await tradeUntil(trades);
