@@ -81,7 +81,7 @@ describe('a release to a registry that requires a password', { tags: LONG_TAG, t
     test('the arm64 counter issues a number', async () => {
       const { entrypoint, options } = await emulate('sequence-counter');
       const counter = await serve(
-        (port) => [...entrypoint, '--port', port, '--data', 'data'],
+        (port) => [...entrypoint, '--port', port, '--data', 'data', '--state-dir', 'state'],
         '/openapi.json',
         options,
       );
