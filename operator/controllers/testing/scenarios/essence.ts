@@ -106,6 +106,7 @@ function lasting(value: unknown): unknown {
   return Object.fromEntries(
     Object.entries(value)
       .filter(([name]) => !passing.has(name))
-      .map(([name, field]) => [name, lasting(field)]),
+      // Whether a rollout starts before the next edit replaces it depends on timing, so only the latest is compared.
+      .map(([name, field]) => [name, lasting(name === 'history' ? field.slice(0, 1) : field)]),
   );
 }
