@@ -33,8 +33,11 @@ interface BookResponse {
 }
 
 const TIMEOUT_MS = 120_000;
-/** The statuses that concern one transfer, rather than the connection, the credentials or the order book. */
-const REFUSALS = [400, 404, 409, 422];
+
+/** Whether an error concerns one transfer, rather than the connection, the credentials or the order book. */
+function isRefusal({ status, body }: BookResponse): boolean {
+  return [400, 404, 409, 422].includes(status) || body.code === 'SLUICE_ACCOUNT_BLOCKED';
+}
 
 export function connectToBook({ url: { origin }, socketPath, tokenFile, ca }: BookAddress): BookAdmin {
   const connect = { ...(socketPath !== undefined && { socketPath }), ...(ca !== undefined && { ca }) };
@@ -52,7 +55,7 @@ export function connectToBook({ url: { origin }, socketPath, tokenFile, ca }: Bo
     const response = await exchange(path, content).catch((cause: Error) => {
       throw new CodedError(historyErrors.unavailable, failure, { cause });
     });
-    if (response.status < 300 || (content !== undefined && REFUSALS.includes(response.status))) return response;
+    if (response.status < 300 || (content !== undefined && isRefusal(response))) return response;
     throw new CodedError(historyErrors.unavailable, `${failure} with ${reasonOf(response)}`);
   };
   return {
