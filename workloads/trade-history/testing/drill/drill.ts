@@ -72,6 +72,8 @@ export async function tradeUnderFaults(
       if (round === 1) {
         announce('losing data');
         await loseData(environment, trader, tradeMore);
+        // After the restore, the book would accept only the withdrawals that the restore has undone.
+        await wallet.reconcile('--resend');
       }
       if (round === Math.min(2, rounds)) {
         announce('restoring in place');

@@ -44,20 +44,24 @@ export class Wallet {
     this.savedEuros += euros;
   }
 
+  /** Runs the history's command. A failure is returned with its output and exit code. */
+  reconcile(...flags: string[]): Promise<{ stdout: string; stderr: string; code?: number }> {
+    const socket = `--admin-socket=${this.socketPath()}`;
+    return this.environment.command('reconcile', socket, ...flags).catch((failure) => failure);
+  }
+
   /** Runs `reconcile --resend`, then changes one row and runs `reconcile` again. */
   async audit(report: (line: string) => void): Promise<Audit> {
-    const { postgres, command } = this.environment;
-    const reconcile = (...flags: string[]): Promise<{ stdout: string; stderr: string; code?: number }> =>
-      command('reconcile', `--admin-socket=${this.socketPath()}`, ...flags).catch((failure) => failure);
+    const { postgres } = this.environment;
     const addToFirstDeposit = (amount: number): Promise<unknown> => {
       const statement = `UPDATE trade_history.transfers SET amount = amount + ${amount} WHERE transfer_id = 't1'`;
       return run(postgresProgram('psql'), ['-c', statement, `${postgres.url}/postgres?user=sluice`]);
     };
-    const repaired = await reconcile('--resend');
+    const repaired = await this.reconcile('--resend');
     report(repaired.stderr + repaired.stdout.split('\n').slice(-4).join('\n'));
     const saved = (await this.book().accounts()).accounts.find(({ account }) => account === SAVER)?.balances[0];
     await addToFirstDeposit(1e-18);
-    const changed = await reconcile();
+    const changed = await this.reconcile();
     await addToFirstDeposit(-1e-18);
     const isClean = repaired.stdout.includes('Differences: 0. Unverified: 0. Undone transfers: 0.');
     return {
