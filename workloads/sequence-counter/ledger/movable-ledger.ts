@@ -116,9 +116,8 @@ export class MovableLedger implements Ledger {
   async close(): Promise<void> {
     if (this.isClosed) return;
     this.isClosed = true;
-    const limit = { signal: new AbortController().signal, timeoutMs: LAST_MIRROR_MS, what: 'the last ledger mirror' };
     if (this.at === 'away')
-      await withDeadline(this.options.clock, limit, (limited) => this.tend(limited)).catch(() => undefined);
+      await this.bestEffort(new AbortController().signal, (brief) => this.tend(brief), LAST_MIRROR_MS);
     await Promise.all([this.options.home.close(), this.options.away.close()]);
   }
 
@@ -246,8 +245,12 @@ export class MovableLedger implements Ledger {
     }
   }
 
-  private bestEffort<T>(signal: AbortSignal, work: (signal: AbortSignal) => Promise<T>): Promise<T | undefined> {
-    const limit = { signal, timeoutMs: BEST_EFFORT_MS, what: 'a best-effort ledger store call' };
+  private bestEffort<T>(
+    signal: AbortSignal,
+    work: (signal: AbortSignal) => Promise<T>,
+    timeoutMs = BEST_EFFORT_MS,
+  ): Promise<T | undefined> {
+    const limit = { signal, timeoutMs, what: 'a best-effort ledger store call' };
     return withDeadline(this.options.clock, limit, work).catch(() => undefined);
   }
 }
