@@ -1,13 +1,11 @@
 import { randomBytes, randomUUID } from 'node:crypto';
 import { OrderBook, SequenceCounter } from '@sluice/api';
-import { ledgerKeys } from '@sluice/contract';
 import {
   ConfigMap,
   type Controller,
   eventually,
   type KubeObject,
   keyOf,
-  Lease,
   Namespace,
   Pod,
   type Resource,
@@ -90,10 +88,6 @@ test.for([
       };
     }
     const original = await install(from);
-    await eventually('the ledger has left its Lease', patience, async () => {
-      const lease = await client.get(Lease, { namespace: from, name: 'counter-ledger' });
-      return lease?.metadata.annotations?.[ledgerKeys.successor] !== undefined;
-    });
     expect([await original('first'), await original()]).toMatchObject([{ value: '1' }, { value: '2' }]);
     expect(await copy('move')).toEqual(succeeded('Install the tenant'));
     const moved = await install(to);

@@ -73,7 +73,8 @@ export async function tradeUnderFaults(
         announce('losing data');
         await loseData(environment, trader, tradeMore);
         // After the restore, the book would accept only the withdrawals that the restore has undone.
-        await wallet.reconcile('--resend');
+        const { code, stdout, stderr } = await wallet.reconcile('--resend');
+        if (code !== undefined) throw new Error(`reconcile --resend exited with ${code}: ${stderr}${stdout}`);
       }
       if (round === Math.min(2, rounds)) {
         announce('restoring in place');
