@@ -30,9 +30,8 @@ spec:
       containers:
         - name: manager
           image: sluice/go-app:1.0.0
-          args: [--metrics-address=:8081]
           env:
             - name: GOMEMLIMIT
               valueFrom: { resourceFieldRef: { containerName: manager, resource: limits.memory } }
-          readinessProbe: { httpGet: { path: /readyz, port: 8081 }, timeoutSeconds: 10, periodSeconds: 2 }
+          readinessProbe: { httpGet: { path: /readyz, port: 9090 }, timeoutSeconds: 10, periodSeconds: 2 }
           resources: { requests: { cpu: 10m, memory: 32Mi }, limits: { memory: 128Mi } }

@@ -31,10 +31,9 @@ spec:
       containers:
         - name: resolver
           image: sluice/go-app:1.0.0
-          args: [-address, ":5353"]
           ports:
-            - { name: dns, containerPort: 5353, protocol: UDP }
-            - { name: dns-tcp, containerPort: 5353, protocol: TCP }
+            - { name: dns, containerPort: 8080, protocol: UDP }
+            - { name: dns-tcp, containerPort: 8080, protocol: TCP }
             - { name: metrics, containerPort: 9090 }
           livenessProbe: { httpGet: { path: /healthz, port: metrics }, initialDelaySeconds: 60, timeoutSeconds: 10 }
           readinessProbe: { httpGet: { path: /readyz, port: metrics }, timeoutSeconds: 10, periodSeconds: 2 }

@@ -15,11 +15,10 @@ spec:
         - name: server
           image: sluice/node-app:1.0.0
           securityContext: { privileged: false, readOnlyRootFilesystem: true, capabilities: { drop: [ALL] } }
-          ports: [{ containerPort: 9000 }]
+          ports: [{ containerPort: 8080 }]
           env:
-            - { name: PORT, value: "9000" }
             - { name: TRACING, value: "off" }
-          readinessProbe: { tcpSocket: { port: 9000 }, periodSeconds: 2 }
+          readinessProbe: { tcpSocket: { port: 8080 }, periodSeconds: 2 }
           resources: { requests: { cpu: 10m, memory: 64Mi }, limits: { memory: 256Mi } }
 ---
 apiVersion: v1
@@ -27,4 +26,4 @@ kind: Service
 metadata: { name: pricing, labels: { app: pricing } }
 spec:
   selector: { app: pricing }
-  ports: [{ name: grpc, port: 50051, targetPort: 9000, appProtocol: kubernetes.io/h2c }]
+  ports: [{ name: grpc, port: 50051, targetPort: 8080, appProtocol: kubernetes.io/h2c }]
