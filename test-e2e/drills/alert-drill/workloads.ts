@@ -22,12 +22,10 @@ export const TLS_SECRET = 'listeners';
 const stateful = { auth: { allowAnonymous: true }, deletionPolicy: 'Delete' };
 
 /** Returns the pod template of the sample app. A missing image is never looked up in a registry. */
-export function appTemplate(...args: readonly string[]): object {
+export function appTemplate(command?: readonly string[]): object {
   // Without a CPU request, the pod would barely run while other pods start.
   const resources = { requests: { cpu: '100m' } };
-  return {
-    spec: { containers: [{ name: 'app', resources, imagePullPolicy: 'Never', ...(args.length > 0 && { args }) }] },
-  };
+  return { spec: { containers: [{ name: 'app', resources, imagePullPolicy: 'Never', command }] } };
 }
 
 function app(namespace: string, name: string, spec: object): Workload {

@@ -14,7 +14,8 @@ export const appFaults: readonly Fault[] = [
     remedy: ['undo'],
     async inject(drill, app) {
       const strategy = { type: 'Rolling', rolling: { maxUnavailable: '100%' } };
-      await drill.apply(app, { version, strategy, template: appTemplate('misspelled') });
+      const image = drill.fixtures.images['node-app'];
+      await drill.apply(app, { version, strategy, image, template: appTemplate(['node', 'misspelled.js']) });
       return {};
     },
   },
@@ -33,7 +34,7 @@ export const appFaults: readonly Fault[] = [
     name: 'drain-deadline',
     workload: workloads.eastShop,
     alert: 'SluiceConnectionsSevered',
-    cause: /: ConnectionsSevered\n.*[1-9] at the drain deadline/,
+    cause: /: ConnectionsSevered\n.*[1-9] by the deadline/,
     remedy: ['deadline', 'restart'],
     async inject(drill, app) {
       await exposeAt(drill.client, app.namespace, app.name, NODE_PORT);
