@@ -11,10 +11,8 @@ const MESSAGE_MS = 1_000;
 
 export class CellClients {
   requests = 0;
-  /** The number of failed requests by error, or by status and body, in which a gateway gives its reason. */
-  readonly failures: Record<string, number> = {};
-  /** When each request failed, in milliseconds since the epoch. */
-  readonly failuresMs: number[] = [];
+  /** The failed requests. A reason is an error code, or a status and the body in which a gateway explains it. */
+  readonly failures: { readonly reason: string; readonly atMs: number }[] = [];
   streams = 0;
   cut = 0;
   /** When each version last responded, in milliseconds since the epoch. */
@@ -44,8 +42,7 @@ export class CellClients {
         this.lastResponseMs.set(await this.request(agent), Date.now());
       } catch (error) {
         const { code, message } = error as NodeJS.ErrnoException;
-        this.failures[code ?? message] = (this.failures[code ?? message] ?? 0) + 1;
-        this.failuresMs.push(Date.now());
+        this.failures.push({ reason: code ?? message, atMs: Date.now() });
       }
     }
     agent.destroy();

@@ -41,12 +41,15 @@ const leaveAfterMs = { busy: 25_000, silent: 45_000, fast: 60_000 } as const;
 const loads = ['streams', 'fast requests'] as const;
 type Load = (typeof loads)[number];
 
-interface Result
-  extends Pick<Cell, 'route' | 'server' | 'kind'>,
-    Pick<CellClients, 'requests' | 'failures' | 'streams' | 'cut'> {
+interface Failure {
+  readonly reason: string;
+  /** When the request failed, counted from the old pod's deletion. */
+  readonly second: number;
+}
+
+interface Result extends Pick<Cell, 'route' | 'server' | 'kind'>, Pick<CellClients, 'requests' | 'streams' | 'cut'> {
   readonly load: Load;
-  /** When each request failed, counted from the old pod's deletion. */
-  readonly failureSeconds: readonly number[];
+  readonly failures: readonly Failure[];
   readonly secondsAfterDeletion: number;
   /** The time from the old pod's last response, or from its deletion if that is later, until it was gone. */
   readonly secondsAfterLastClient: number;
@@ -169,8 +172,7 @@ async function rollOut(
       server,
       kind,
       requests,
-      failures,
-      failureSeconds: clients.failuresMs.map((ms) => Math.round((ms - deletedMs) / 1000)),
+      failures: failures.map(({ reason, atMs }) => ({ reason, second: Math.round((atMs - deletedMs) / 1000) })),
       streams,
       cut,
       secondsAfterDeletion,
@@ -181,9 +183,18 @@ async function rollOut(
   });
 }
 
+/**
+ * Envoy responds with 503 if it reuses an idle connection just as the server closes it. Before the old pod's deletion,
+ * which `follow` sees a few seconds late, no drain can have caused that.
+ */
+function isKeepAliveRace({ reason, second }: Failure): boolean {
+  return second < -5 && reason.endsWith('reset reason: connection termination');
+}
+
 function checkResult({ load, route, server, failures, streams, cut, reported, held }: Result): void {
   const cell = `${server} behind ${route} under ${load}`;
-  expect.soft({ failures, cut }, `the clients of ${cell}`).toEqual({ failures: {}, cut: 0 });
+  const failed = failures.filter((failure) => !isKeepAliveRace(failure));
+  expect.soft({ failed, cut }, `the clients of ${cell}`).toEqual({ failed: [], cut: 0 });
   // An idle pool that held its pod until the deadline would count as severed.
   const unharmed = { closedByApp: 0, severedByDeadline: 0, severedByNode: 0, unknown: 0, podsWithoutReport: 0 };
   expect.soft(reported, `the report of ${cell}`).toMatchObject(unharmed);
