@@ -135,8 +135,8 @@ export async function compareDefaults(drill: Drill, images: Images): Promise<{ r
         // During an outage, the number of failed requests only measures its length.
         if (!one.hasOutage) expect(withAgent.failed, `failed requests of ${one.name}`).toBe(0);
         expect(withAgent.severed, `severed connections of ${one.name}`).toBe(one.hasOutage ? without.severed : 0);
-        expect(severed, `connections of ${one.name} at the deadline`).toBe(0);
-        expect(unknown + closedByApp, `the report of ${one.name}`).toBeGreaterThanOrEqual(withAgent.severed);
+        expect(severed, `reported as severed for ${one.name}`).toBe(one.outlastsGracePeriod ? withAgent.severed : 0);
+        expect(severed + unknown + closedByApp, `the report of ${one.name}`).toBeGreaterThanOrEqual(withAgent.severed);
         if (withAgent.severed === 0) expect(unknown, `the report of ${one.name}`).toBe(0);
       }
     },

@@ -36,6 +36,8 @@ export interface OrdinaryWorkload {
   readonly name: string;
   /** Whether no pod serves while the only one is replaced. */
   readonly hasOutage: boolean;
+  /** After SIGTERM, the server waits for its clients until it is killed, so the report must count them as severed. */
+  readonly outlastsGracePeriod?: true;
   /** The container ports behind the node ports. */
   readonly targets: readonly number[];
   /** The first object is the one that is rolled out. */
@@ -186,6 +188,7 @@ export const ordinaryWorkloads: readonly OrdinaryWorkload[] = [
   {
     name: 'postgres',
     hasOutage: true,
+    outlastsGracePeriod: true,
     targets: [5432],
     manifests(name, { conda }, version) {
       const volumeMounts = ['data', 'bin'].map((volume) => ({ name: volume, mountPath: `/${volume}` }));
