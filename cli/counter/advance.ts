@@ -1,5 +1,13 @@
 import { SequenceCounter, type SequenceCounterEntry } from '@sluice/api';
-import { ADVANCE_KEY, ADVANCE_REASON_KEY, MAX_VALUE, originKeys, REVISION_MARK, revisionPair } from '@sluice/contract';
+import {
+  ADVANCE_KEY,
+  ADVANCE_REASON_KEY,
+  ADVANCED_KEY,
+  MAX_VALUE,
+  originKeys,
+  REVISION_MARK,
+  revisionPair,
+} from '@sluice/contract';
 import { keyOf, retryOnConflict } from '@sluice/runtime';
 import { UsageError } from '../plugin/errors.ts';
 import { currentCondition, readiness, waitingOn } from '../plugin/readiness.ts';
@@ -45,7 +53,8 @@ export function planAdvance(live: LiveCounter, pairs: readonly string[]): string
   }
   // The revision tells this request from that of an earlier incident with the same numbers.
   const spent = metadata.annotations?.[originKeys.spentAdvance];
-  if (revision !== undefined || request.length === 0) request.push(revisionPair(revision ?? 0n, spent));
+  const applied = live.leases.map((lease) => lease.metadata.annotations?.[ADVANCED_KEY]);
+  if (revision !== undefined || request.length === 0) request.push(revisionPair(revision ?? 0n, [spent, ...applied]));
   if (!spent?.split(',').every((pair) => request.includes(pair.trim()))) return request.join(',');
   throw new Error(`${spent} was used for an earlier incident. Choose numbers above all that were issued since`);
 }

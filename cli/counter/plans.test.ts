@@ -95,4 +95,6 @@ test('the advance of a Gapless counter is exact, and differs from an earlier req
   const { counter, leases } = live({ spec: { ordering: 'Gapless' }, status: { conditions }, annotations });
   const withRevision = [...leases, leaseWith({ [`${HIGH_PREFIX}Revision`]: paddedValue(7n) }, 'ids-1')];
   expect(planAdvance({ counter, leases: withRevision }, ['a=200'])).toBe('a=200,Revision=8');
+  const withLedger = [...withRevision, leaseWith({ 'sluice.dev/advanced': 'a=200,Revision=8' }, 'ids-ledger')];
+  expect(planAdvance({ counter, leases: withLedger }, ['a=200'])).toBe('a=200,Revision=9');
 });

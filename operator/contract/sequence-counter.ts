@@ -154,6 +154,8 @@ export const ledgerKeys = {
 export const ADVANCE_KEY = 'sluice.dev/advance-to';
 /** Annotation on a SequenceCounter that states who requests the advance, and why. */
 export const ADVANCE_REASON_KEY = 'sluice.dev/advance-reason';
+/** Annotation on the ledger Lease: the advance request for which its high-water marks were raised. */
+export const ADVANCED_KEY = 'sluice.dev/advanced';
 
 /** Annotations that the operator writes to tell the original ledger from a copy that was restored from a backup. */
 export const originKeys = {
@@ -245,10 +247,10 @@ export const HIGH_PREFIX = 'high.sluice.dev/';
  * those that raise no other mark, such as a settlement or a number of a family. No counter can have this name.
  */
 export const REVISION_MARK = 'Revision';
-/** Returns the pair with which an advance request names the known revision, and differs from the `spent` request. */
-export function revisionPair(known: bigint, spent = ''): string {
-  const earlier = BigInt(new RegExp(`${REVISION_MARK}=(\\d+)`).exec(spent)?.[1] ?? -1);
-  return `${REVISION_MARK}=${earlier < known ? known : earlier + 1n}`;
+/** Returns the pair with which an advance request names the known revision, and differs from the `earlier` requests. */
+export function revisionPair(known: bigint, earlier: readonly (string | undefined)[]): string {
+  const used = earlier.map((request = '') => BigInt(new RegExp(`${REVISION_MARK}=(\\d+)`).exec(request)?.[1] ?? -1));
+  return `${REVISION_MARK}=${used.reduce((least, revision) => (revision < least ? least : revision + 1n), known)}`;
 }
 
 /** What an advance adds to `REVISION_MARK`, so that it also exceeds the revisions that no Lease has recorded. */

@@ -1,5 +1,6 @@
 import type { SequenceCounter } from '@sluice/api';
 import {
+  ADVANCED_KEY,
   DESTINATION_KEY,
   HIGH_PREFIX,
   HOME,
@@ -16,7 +17,7 @@ import { counterChild } from '../spec/labels.ts';
 import { boundLedger, isUnverified, LEDGER_FINALIZER, retainedLedger, storeKeyOf } from './binding.ts';
 import { originOf } from './cluster-restore.ts';
 import { familiesOf, fixedSettingsAnnotation } from './fixed-settings.ts';
-import { ADVANCED_KEY, capped, knownMarks, type MarkRecords, numberIn, readLedger, restIn } from './marks.ts';
+import { capped, knownMarks, type MarkRecords, numberIn, readLedger, restIn } from './marks.ts';
 
 // The operator creates the ledger Lease, and raises its high-water marks at a user's request. Otherwise only the
 // replicas write those marks.

@@ -1,5 +1,6 @@
 import type { SequenceCounter } from '@sluice/api';
 import {
+  ADVANCED_KEY,
   HIGH_PREFIX,
   type LedgerProgress,
   larger,
@@ -11,9 +12,6 @@ import {
 import type { Lease } from '@sluice/runtime';
 import { isValidText } from '../../sanitize-text.ts';
 import type { Observed } from '../observed.ts';
-
-/** Annotation on the ledger Lease: the advance request for which its high-water marks were raised. */
-export const ADVANCED_KEY = 'sluice.dev/advanced';
 
 /** The largest value that fits into the 20 digits of a high-water mark. */
 const LARGEST_TEXT = 10n ** 20n - 1n;

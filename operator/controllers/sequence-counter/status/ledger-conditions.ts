@@ -49,7 +49,8 @@ export function nextStep(model: Model, state: StoppedState): string {
     return last < BigInt(start) ? [] : [`${name}=${last}`];
   });
   const revision = knownMarks.get(REVISION_MARK);
-  if (revision !== undefined) reserved.push(revisionPair(revision, originOf(counter).spentAdvance));
+  const earlierRequests = [originOf(counter).spentAdvance, model.content?.advanced];
+  if (revision !== undefined) reserved.push(revisionPair(revision, earlierRequests));
   return reserved.length === 0 ? remedy : `${remedy} Last known high-water marks: ${reserved.join(', ')}.`;
 }
 

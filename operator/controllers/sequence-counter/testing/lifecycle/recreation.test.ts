@@ -18,6 +18,16 @@ describe('a counter issues 1 to 3, its namespace is deleted, and the same manife
     expect(scenario.findViolation()).toBeUndefined();
   });
 
+  it('it offers a revision that no earlier advance of its ledger has used', async () => {
+    const scenario = await startScenario({ counters: [tenants] });
+    await scenario.loseWritesOf(() => scenario.take(2, { counter: tenants.name, series: 'acme' }));
+    await scenario.advance('Revision=5000000');
+    await scenario.kubectl.recreateNamespace();
+    await scenario.kubectl.apply();
+    await scenario.wait(20);
+    expect(scenario.world.condition('LedgerRegressed')?.message).toContain('Revision=5000001');
+  });
+
   it('in a new cluster, it waits for a store that is unreachable at first', async () => {
     const scenario = await startScenario({ ordering: 'Strict' });
     const { world, kubectl } = scenario;
