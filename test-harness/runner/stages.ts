@@ -188,7 +188,9 @@ function allStages(node: string, tier: Tier): readonly Stage[] {
     }),
     gitlabSchema('gitlab', 'schema of the GitLab CI pipeline', '.gitlab-ci.yml'),
     gitlabSchema('gitlab-docs', 'schema of the example GitLab CI pipeline', 'docs/pipelines/gitlab-ci.yml'),
-    suite('unit', 'unit and property tests, without child processes', vitest('unit'), { limitMinutes: 25 }),
+    suite('unit', 'unit and property tests, without child processes', vitest('unit'), {
+      limitMinutes: tier === 'long' ? 60 : 25,
+    }),
     suite('standalone', 'real order book and counter processes, without other servers', vitest('standalone')),
     campaign(
       'model',

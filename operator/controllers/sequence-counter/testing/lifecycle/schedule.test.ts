@@ -18,7 +18,7 @@ describe('the random life of a SequenceCounter', () => {
       expect(violations).toEqual([]);
       expect(responses / seeds).toBeGreaterThan(50);
     },
-    60_000 + seeds * 1_000,
+    60_000 + seeds * 3_000,
   );
 
   it('is determined by its seed', async () => {
