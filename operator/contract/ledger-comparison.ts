@@ -107,3 +107,9 @@ function keepsSeriesNames(earlier: readonly string[], parts: readonly string[]):
   const isKept = (name: string, index: number): boolean => name === earlier[index] || !earlier.includes(name);
   return parts.length === earlier.length && parts.every(isKept);
 }
+
+/** Returns the pair with which an advance request names the known revision, and differs from the `earlier` requests. */
+export function revisionPair(known: bigint, earlier: readonly (string | undefined)[]): string {
+  const used = earlier.map((request = '') => BigInt(new RegExp(`${REVISION_MARK}=(\\d+)`).exec(request)?.[1] ?? -1));
+  return `${REVISION_MARK}=${used.reduce((least, revision) => larger(least, revision + 1n), known)}`;
+}

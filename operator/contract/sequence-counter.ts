@@ -247,11 +247,6 @@ export const HIGH_PREFIX = 'high.sluice.dev/';
  * those that raise no other mark, such as a settlement or a number of a family. No counter can have this name.
  */
 export const REVISION_MARK = 'Revision';
-/** Returns the pair with which an advance request names the known revision, and differs from the `earlier` requests. */
-export function revisionPair(known: bigint, earlier: readonly (string | undefined)[]): string {
-  const used = earlier.map((request = '') => BigInt(new RegExp(`${REVISION_MARK}=(\\d+)`).exec(request)?.[1] ?? -1));
-  return `${REVISION_MARK}=${used.reduce((least, revision) => (revision < least ? least : revision + 1n), known)}`;
-}
 
 /** What an advance adds to `REVISION_MARK`, so that it also exceeds the revisions that no Lease has recorded. */
 export const REVISION_MARGIN = 1_000_000n;
