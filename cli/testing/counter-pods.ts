@@ -15,7 +15,7 @@ export function counterPods(storeUrl: string): PodRunner {
     const settings = JSON.parse(readFileSync(configFile, 'utf8')) as CounterSettings;
     if (settings.store?.place.split('/')[1] === 'store') writeFileSync(join(folder, 'url'), storeUrl);
     writeFileSync(configFile, JSON.stringify({ ...settings, store: settings.store && { ...settings.store, folder } }));
-    const [port] = await freePorts(1);
+    const [port, metricsPort] = await freePorts(2);
     const flags = [
       '--config',
       configFile,
@@ -30,16 +30,17 @@ export function counterPods(storeUrl: string): PodRunner {
       [variables.podName]: metadata.name,
       [variables.podUid]: metadata.uid,
       [variables.podNamespace]: metadata.namespace,
+      [variables.metricsPort]: `${metricsPort}`,
     };
     const child = spawn(process.execPath, [programPath('sequence-counter'), ...flags], {
       env,
       stdio: ['ignore', 'ignore', 'inherit'],
     });
     const exited = once(child, 'exit');
-    const url = `http://127.0.0.1:${port}`;
-    await eventually('the replica listens', { limitMs: 120_000 }, () => fetch(`${url}/v1/peek`));
+    const isReady = async (): Promise<boolean> => (await fetch(`http://127.0.0.1:${metricsPort}/readyz`)).ok;
+    await eventually('the replica is ready', { limitMs: 120_000 }, isReady);
     return {
-      url,
+      url: `http://127.0.0.1:${port}`,
       async stop() {
         child.kill();
         await exited;

@@ -92,7 +92,10 @@ export class GaplessNumbers {
     return this.waiters.size;
   }
 
-  /** Whether the store has responded at least once, whether or not it contained the ledger. */
+  /**
+   * Whether the store has responded at least once, whether or not it contained the ledger. A ledger counts only once its
+   * server is verified, because requests would have to wait for that.
+   */
   get hasReadLedger(): boolean {
     return this.hasRead;
   }
@@ -196,7 +199,7 @@ export class GaplessNumbers {
     try {
       const outcome = await register.transact(operations, (state) => this.decide(state, operations));
       reportCall('done');
-      this.hasRead = true;
+      this.hasRead ||= outcome.kind !== 'unverifiedServer';
       const isServed = await this.applyOutcome(outcome, batch);
       this.lastError = undefined;
       return isServed;

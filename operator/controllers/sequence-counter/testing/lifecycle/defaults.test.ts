@@ -223,3 +223,14 @@ it.each([1, 2, 3])('a replica that connects while the lone holder stops loses no
   const numbers = clients.responses.map(({ numbers }) => Number(numbers[0]));
   expect(numbers.sort((a, b) => a - b)).toEqual(Array.from({ length: 200 }, (_, index) => index + 1));
 });
+
+it('a new Gapless replica is ready only once it has verified its database, so no request waits for that', async () => {
+  const scenario = await startScenario({ replicas: 1 });
+  const { world, kubectl } = scenario;
+  await kubectl.apply({ replicas: 2 });
+  while (world.kubelet.replicas.filter(({ isReady }) => isReady).length < 2) await scenario.wait(0.05);
+  const readyAt = world.now;
+  expect(await scenario.take(10)).toEqual([1, 2, 3, 4, 5, 6, 7, 8, 9, 10]);
+  // The verification takes two seconds of virtual time.
+  expect(world.now - readyAt).toBeLessThan(1_000);
+});
