@@ -15,6 +15,7 @@ import { HIGH_PREFIX, paddedValue, REST_PREFIX } from '@sluice/contract';
 import { expect, onTestFinished, test } from 'vitest';
 import { installTenantArguments, tenantChartDirectory } from '../../hack/build/chart/tenant.ts';
 import { emptyCluster } from '../../hack/build/chart/testing/installation.ts';
+import { untilEstablished } from '../../hack/local/deploy/kubectl.ts';
 import { LONG_TAG } from '../../test-harness/tier.ts';
 import { type Kubectl, runProgram } from '../plugin/kubectl.ts';
 import { failed, succeeded } from '../testing/results.ts';
@@ -30,7 +31,7 @@ test('a tenant with a database and a counter is cloned, exported and moved', {
   const cluster = await emptyCluster('sluice-system');
   const { kubectl, waitFor } = cluster;
   await cluster.install();
-  await kubectl('wait', '--for=condition=Established', '--timeout=60s', 'crd', '--all');
+  await untilEstablished(kubectl, 'crd', '--all');
   await cluster.startOperator();
   await cluster.simulateNodes();
   const disks = mkdtempSync(join(tmpdir(), 'sluice-volumes-'));

@@ -5,6 +5,7 @@ import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { untilEstablished } from '../../hack/local/deploy/kubectl.ts';
 import { statusOf } from '../http-request.ts';
 import { type ControlPlaneBinaries, controlPlaneBinaries, kubernetesMinor } from './binaries.ts';
 import { freePorts } from './free-ports.ts';
@@ -212,5 +213,5 @@ async function installCrds(kubectl: ControlPlane['kubectl'], paths: readonly str
   if (paths.length === 0) return;
   const files = paths.flatMap((path) => ['-f', path]);
   await kubectl('apply', '--server-side', ...files);
-  await kubectl('wait', '--for=condition=Established', '--timeout=30s', ...files);
+  await untilEstablished(kubectl, ...files);
 }

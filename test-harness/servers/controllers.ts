@@ -7,7 +7,7 @@ import { CONTEXT } from '../../hack/local/cluster/env.ts';
 import { type GoProgram, goEnvironment, moduleSources } from '../../hack/local/cluster/from-source/go-programs.ts';
 import { buildGoRelease, goReleases } from '../../hack/local/cluster/from-source/go-releases.ts';
 import { loadProgramImage } from '../../hack/local/cluster/from-source/program-image.ts';
-import { type Kubectl, kubectlFor } from '../../hack/local/deploy/kubectl.ts';
+import { type Kubectl, kubectlFor, untilEstablished } from '../../hack/local/deploy/kubectl.ts';
 import { freePorts } from '../control-plane/free-ports.ts';
 import { startServer } from '../control-plane/server-process.ts';
 
@@ -94,10 +94,7 @@ export async function startPrometheusOperator(kubectl: Kubectl, namespaces: read
 async function startWithCrds(kubectl: Kubectl, crds: string[], name: string, command: string[]): Promise<Stop> {
   const files = crds.map((path) => `--filename=${path}`);
   await kubectl('apply', '--server-side', '--force-conflicts', ...files);
-  // `kubectl wait` fails if a new CRD has no conditions yet.
-  await eventually(`the CRDs of ${name} are established`, { limitMs: 120_000, everyMs: 500 }, () =>
-    kubectl('wait', '--for=condition=Established', ...files).then(() => true),
-  );
+  await untilEstablished(kubectl, ...files);
   const server = startServer(name, command, logs);
   return async () => {
     await server.stop();

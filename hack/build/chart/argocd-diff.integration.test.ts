@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { LONG_TAG } from '../../../test-harness/tier.ts';
 import { run } from '../../local/cluster/command.ts';
+import { untilEstablished } from '../../local/deploy/kubectl.ts';
 import { ARGO_CD_MANAGER, argoCdDiff } from './argocd-diff.ts';
 import { chartDirectory } from './helm.ts';
 import { tenantChartDirectory } from './tenant.ts';
@@ -84,7 +85,7 @@ test.for([
     await kubectl('create', 'namespace', 'sluice-system');
     // The annotation of the CRDs selects server-side apply in either case.
     await apply(ofKind('CustomResourceDefinition'), '--server-side');
-    await kubectl('wait', '--for=condition=Established', '--timeout=60s', 'crd', '--all');
+    await untilEstablished(kubectl, 'crd', '--all');
     await apply(ofKind('Namespace'), ...syncOptions);
     await apply(
       manifests.filter(({ kind }) => kind !== 'CustomResourceDefinition'),

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { connectKubeconfig } from '@sluice/runtime';
 import { beforeAll, describe, expect, inject, onTestFinished, test } from 'vitest';
 import { LONG_TAG } from '../../../test-harness/tier.ts';
+import { untilEstablished } from '../../local/deploy/kubectl.ts';
 import { helmPath } from './helm.ts';
 import { installTenantArguments, tenantChartDirectory } from './tenant.ts';
 import { emptyCluster, repository } from './testing/installation.ts';
@@ -259,7 +260,7 @@ test('a pod of a tenant cannot have affinity or anti-affinity to pods of other n
 async function platform() {
   const cluster = await emptyCluster('sluice-system');
   await cluster.install();
-  await cluster.kubectl('wait', '--for=condition=Established', '--timeout=60s', 'crd', '--all');
+  await untilEstablished(cluster.kubectl, 'crd', '--all');
   await cluster.startOperator();
   const get = (name: string, objects: string, path: string) =>
     cluster.kubectl('get', objects, '-n', `tenant-${name}`, '-o', `jsonpath={${path}}`);

@@ -5,6 +5,7 @@ import { LONG_TAG } from '../../../test-harness/tier.ts';
 import { run } from '../../local/cluster/command.ts';
 import { hasMicromamba } from '../../local/cluster/from-source/conda.ts';
 import { condaProgram } from '../../local/cluster/from-source/conda-program.ts';
+import { untilEstablished } from '../../local/deploy/kubectl.ts';
 import { exampleExchangeValues } from './exchange.ts';
 import { helmPath } from './helm.ts';
 import { exampleTenantValues } from './tenant.ts';
@@ -62,7 +63,7 @@ test.for([3, 4] as const)(
 
     await withCommit({ commit: PREVIOUS_RELEASE }, async ({ root }) => {
       await installOperator(root);
-      await kubectl('wait', '--for=condition=Established', '--timeout=60s', 'crd', '--all');
+      await untilEstablished(kubectl, 'crd', '--all');
       for (const name of ['acme', 'globex']) await installTenant(root, name);
     });
     await installOperator(repository);

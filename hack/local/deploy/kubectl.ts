@@ -1,4 +1,5 @@
 import { resolve } from 'node:path';
+import { eventually } from '@sluice/runtime/clock';
 import { attempt, outputTail } from '../cluster/command.ts';
 import { CONTEXT, clusterEnv } from '../cluster/env.ts';
 
@@ -18,4 +19,11 @@ export function kubectlFor(context: string = CONTEXT): Kubectl {
     if (result.code === 0) return result.stdout;
     throw new Error(`kubectl ${args.slice(0, 4).join(' ')}: ${outputTail(result)}`);
   };
+}
+
+/** Waits for the CRDs that the flags select. `kubectl wait` alone fails if a new CRD has no conditions yet. */
+export async function untilEstablished(kubectl: Kubectl, ...selection: readonly string[]): Promise<void> {
+  await eventually('the CRDs are established', { limitMs: 120_000, everyMs: 500 }, () =>
+    kubectl('wait', '--for=condition=Established', ...selection).then(() => true),
+  );
 }

@@ -4,7 +4,7 @@ import { buildImages } from '../../build/images/build.ts';
 import { catalogImages, catalogYaml, imageCatalog, type LaterVersions } from '../../build/images/catalog.ts';
 import { loadImages } from '../cluster/env.ts';
 import { killContainer } from './containers.ts';
-import type { Kubectl } from './kubectl.ts';
+import { type Kubectl, untilEstablished } from './kubectl.ts';
 import { writeOverlay } from './overlay.ts';
 import { rolledOut } from './rollout.ts';
 
@@ -36,7 +36,7 @@ export async function installOperator(
 ): Promise<void> {
   step.update('CRDs');
   await kubectl('apply', '--server-side', '--force-conflicts', '-f', 'crds/');
-  await kubectl('wait', '--for=condition=Established', '--timeout=60s', '-f', 'crds/');
+  await untilEstablished(kubectl, '-f', 'crds/');
   await untilNotTerminating(kubectl, step);
   step.update('operator');
   const folder = await writeOverlay({

@@ -4,7 +4,7 @@ import { hasRegistry, loadImages } from '../cluster/env.ts';
 import { downloadFromConda } from '../cluster/from-source/conda.ts';
 import { moduleSources } from '../cluster/from-source/go-programs.ts';
 import { buildProgramImage } from '../cluster/from-source/program-image.ts';
-import type { Kubectl } from '../deploy/kubectl.ts';
+import { type Kubectl, untilEstablished } from '../deploy/kubectl.ts';
 import { writeOverlay } from '../deploy/overlay.ts';
 import { rolledOut } from '../deploy/rollout.ts';
 
@@ -31,7 +31,7 @@ export async function installGateway(kubectl: Kubectl, step: Step): Promise<void
   step.update('Gateway API');
   const crds = join(await moduleSources('gateway-api', 'sigs.k8s.io/gateway-api'), 'config/crd/standard');
   await kubectl('apply', '--server-side', '--force-conflicts', '-f', crds);
-  await kubectl('wait', '--for=condition=Established', '--timeout=60s', 'crd/httproutes.gateway.networking.k8s.io');
+  await untilEstablished(kubectl, 'crd/httproutes.gateway.networking.k8s.io');
   const folder = await writeOverlay({ name: 'gateway', base: 'config/gateway', images: { traefik: image } });
   await kubectl('apply', '--server-side', '--force-conflicts', '-k', folder);
   await rolledOut(kubectl, gateway.namespace, 'deployment/traefik', step);

@@ -12,6 +12,7 @@ import {
 } from '../../../../test-harness/control-plane/server-process.ts';
 import { readSnippets } from '../../../../test-harness/docs/blocks.ts';
 import { run } from '../../../local/cluster/command.ts';
+import { untilEstablished } from '../../../local/deploy/kubectl.ts';
 import { chartDirectory, helmPath } from '../helm.ts';
 import { helm, setValues } from './render.ts';
 
@@ -128,7 +129,7 @@ export async function emptyCluster(namespace: string, options?: ControlPlaneOpti
       const items = workloads.map(([kind, name, spec]) => {
         return { apiVersion: 'sluice.dev/v1alpha1', kind, metadata: { name, namespace: 'shop' }, spec };
       });
-      await kubectl('wait', '--for=condition=Established', '--timeout=60s', 'crd', '--all');
+      await untilEstablished(kubectl, 'crd', '--all');
       const list = await file('workloads.json', { apiVersion: 'v1', kind: 'List', items });
       await kubectl('create', '-f', list);
     },
