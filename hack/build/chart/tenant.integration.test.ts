@@ -274,6 +274,7 @@ async function platform() {
 }
 
 describe('on an API server', { timeout: 600_000 }, () => {
+  const accepted = '.items[*].status.conditions[?(@.type=="Accepted")].reason';
   beforeAll(() => helmPath().then(() => {}), HELM_BUILD_MS);
 
   test('a tenant is onboarded, suspended, resumed and uninstalled', { tags: LONG_TAG }, async () => {
@@ -289,7 +290,6 @@ describe('on an API server', { timeout: 600_000 }, () => {
     };
 
     await installTenant('acme');
-    const accepted = '.items[*].status.conditions[?(@.type=="Accepted")].reason';
     await waitFor(() => get('acme', 'appd,seqc,ob', accepted), 'Valid Valid Valid');
     // Two of the application, two of the counter, the order book and its backup pod.
     await untilPods('acme', 6);
@@ -340,7 +340,7 @@ describe('on an API server', { timeout: 600_000 }, () => {
   test('a tenant cannot be installed again while its applications are being deleted', { tags: LONG_TAG }, async () => {
     const { kubectl, installTenant, get, waitFor, helm: runHelm, stopOperator, startOperator } = await platform();
     await installTenant('acme');
-    await waitFor(() => get('acme', 'appd/app', '.status.observedGeneration'), '1');
+    await waitFor(() => get('acme', 'appd,seqc,ob', accepted), 'Valid Valid Valid');
     // Without the operator, the finalizers stay as they do during a drain.
     await stopOperator();
     await runHelm('uninstall', 'acme');
@@ -350,7 +350,7 @@ describe('on an API server', { timeout: 600_000 }, () => {
     await startOperator();
     await kubectl('wait', '--for=delete', 'appd/app', 'seqc/counter', 'ob/book', '-n', 'tenant-acme', '--timeout=3m');
     await installTenant('acme');
-    await waitFor(() => get('acme', 'appd/app', '.status.observedGeneration'), '1');
+    await waitFor(() => get('acme', 'appd,seqc,ob', accepted), 'Valid Valid Valid');
   });
 
   test('the quota of each plan has room for a rollout at full size and a restore', { tags: LONG_TAG }, async () => {
