@@ -22,7 +22,7 @@ public class Play {
     resolveCancellations(records, count);
     // The library's settings for throughput, with one shard of each engine because the machine has two cores.
     var performance = PerformanceConfiguration.throughputPerformanceBuilder().matchingEnginesNum(1).riskEnginesNum(1)
-        .threadFactory(Thread::new).waitStrategy(CoreWaitStrategy.valueOf(args[3])).build();
+        .threadFactory(Thread.ofPlatform().daemon().factory()).waitStrategy(CoreWaitStrategy.valueOf(args[3])).build();
     var core = ExchangeCore.builder().resultsConsumer((command, sequence) -> count(command))
         .exchangeConfiguration(ExchangeConfiguration.defaultBuilder().performanceCfg(performance).build()).build();
     core.startup();

@@ -10,6 +10,12 @@
       <artifactId>exchange-core</artifactId>
       <version>0.5.3</version>
     </dependency>
+    <!-- The version that exchange-core names does not start on Java 25. It serializes only the untimed setup. -->
+    <dependency>
+      <groupId>net.openhft</groupId>
+      <artifactId>chronicle-wire</artifactId>
+      <version>2026.12</version>
+    </dependency>
   </dependencies>
   <build>
     <!-- The benchmark sets the build directory, so that nothing is written to the source tree. -->
