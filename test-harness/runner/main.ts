@@ -16,8 +16,7 @@ import { describeBlocked, describeLinuxTests, requiresEveryStage, selectStages, 
 import { line, runSideBySide } from './side-by-side.ts';
 import { stages } from './stages.ts';
 
-/** From docs/performance/tests.md. */
-const DURATION = 'On two cores, the tests take about 23 minutes, and 15 to 30 more while the caches are empty.';
+const DURATION = 'On two cores, the tests take 15 to 60 minutes, depending on the processor and the caches.';
 
 async function main(): Promise<void> {
   rejectFlagsTakenByNpm('npm test', ['stages', 'list'], process.env);

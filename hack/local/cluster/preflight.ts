@@ -9,7 +9,7 @@ import { portProblems } from './ports.ts';
 import { canBuildCluster, machineProblems, thisMachine } from './requirements.ts';
 import { readState } from './state.ts';
 
-/** Where the cluster's programs come from. docs/performance/tests.md gives the duration of a first run in each mode. */
+/** Where the cluster's programs come from. */
 export const modes = {
   docker: 'Docker with published images',
   prebuilt: 'no registry; Kubernetes is downloaded from conda-forge',

@@ -2,7 +2,7 @@ import { ClusterError } from '../cluster/errors.ts';
 import { clusterPreflight, type Mode, modes } from '../cluster/preflight.ts';
 import { requireNone } from '../cluster/requirements.ts';
 
-/** Estimated minutes of a first run on two cores, based on docs/performance/tests.md. */
+/** Estimated minutes of a first run on two cores. */
 const FIRST_RUN_MINUTES: Readonly<Record<Mode, number>> = { docker: 7, prebuilt: 7, source: 22 };
 
 /** Reports the mode and the expected duration of the demo. Rejects with a list of all missing prerequisites. */
