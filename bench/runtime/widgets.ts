@@ -1,7 +1,8 @@
-import { type Cluster, ConfigMap, type KubeObject, type Resource, Service } from '@sluice/runtime';
+import { type Cluster, ConfigMap, eventually, type KubeObject, type Resource, Service } from '@sluice/runtime';
 import { repeatInLanes } from '../load/pacer.ts';
 
 export const namespace = 'bench';
+const WATCH_MS = 3_600_000;
 
 export interface Widget extends KubeObject {
   spec: { message: string };
@@ -35,12 +36,10 @@ export function watchReady(cluster: Cluster): Disposable & { count(): number } {
   const ready = new Set<string>();
   const ended = new AbortController();
   const see = (widget: Widget): void => void (isReady(widget) && ready.add(widget.metadata.name));
-  // An API server under load closes slow watches, so relist whenever the watch ends.
-  const watch = async (): Promise<void> => {
-    while (!ended.signal.aborted) await listAndWatch(cluster, see, ended.signal);
-  };
-  watch().catch((error: unknown) => {
-    if (!ended.signal.aborted) throw error;
+  // An API server refuses watches of a new CRD at first, and closes slow ones under load.
+  void eventually('the end of the trial', { limitMs: WATCH_MS }, async () => {
+    if (!ended.signal.aborted) await listAndWatch(cluster, see, ended.signal);
+    return ended.signal.aborted;
   });
   return { count: () => ready.size, [Symbol.dispose]: () => ended.abort() };
 }
@@ -55,7 +54,7 @@ async function listAndWatch(
   const path = `/apis/bench.sluice.dev/v1/namespaces/${namespace}/widgets?watch=1&resourceVersion=${resourceVersion}`;
   const decoder = new TextDecoder();
   let rest = '';
-  for await (const chunk of transport.stream({ path, timeoutMs: 3_600_000, signal })) {
+  for await (const chunk of transport.stream({ path, timeoutMs: WATCH_MS, signal })) {
     const lines = (rest + decoder.decode(chunk, { stream: true })).split('\n');
     rest = lines.pop() ?? '';
     for (const line of lines) {
