@@ -108,6 +108,7 @@ drill('an upgrade of the operator restarts no pod and fails no request', ['opera
     lost: 0,
     duplicates: 0,
     severed: 0,
+    brokenStreams: [],
     differences: [],
   });
 

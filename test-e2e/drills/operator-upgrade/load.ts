@@ -2,7 +2,7 @@ import type { KubeClient } from '@sluice/runtime';
 import { exposeAt } from '../../../hack/local/deploy/expose.ts';
 import type { Kubectl } from '../../../hack/local/deploy/kubectl.ts';
 import { sum } from '../../../test-harness/statistics/statistics.ts';
-import { holdConnections } from '../../../workloads/node-app/testing/load/hold-connections.ts';
+import { type HoldLedger, holdConnections } from '../../../workloads/node-app/testing/load/hold-connections.ts';
 import { type ClientPod, finishClientPod } from '../../fixtures/client-pod.ts';
 import type { TradeLine } from '../../fixtures/clients/signed-trades.ts';
 import { finishNumberFlow, startNumberFlow } from '../../fixtures/number-flow.ts';
@@ -31,6 +31,7 @@ interface Violations {
   readonly lost: number;
   readonly duplicates: number;
   readonly severed: number;
+  readonly brokenStreams: HoldLedger['broken'];
   readonly differences: readonly string[];
 }
 
@@ -96,7 +97,8 @@ export async function startLoad(
       return {
         lost: sum(orders.map(({ lost }) => lost)),
         duplicates: sum(orders.map(({ doubled }) => doubled)) + sum(numbers.map(({ duplicates }) => duplicates)),
-        severed: requests.severed + held.broken.length,
+        severed: requests.severed,
+        brokenStreams: held.broken,
         differences: await finishClientPod(bot, (line) => line.differences),
       };
     },

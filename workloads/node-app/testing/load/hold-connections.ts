@@ -43,7 +43,7 @@ interface Broken {
   readonly atMs: number;
 }
 
-interface HoldLedger {
+export interface HoldLedger {
   readonly opened: number;
   /** Number of connections that are currently open. */
   readonly open: number;
