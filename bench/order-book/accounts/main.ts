@@ -1,7 +1,8 @@
 import { execFile } from 'node:child_process';
-import { mkdir, rm, writeFile } from 'node:fs/promises';
+import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { emptyFolder } from '../../../hack/local/cluster/files.ts';
 import { workingTree } from '../../../test-harness/stored-formats/source-tree.ts';
 import { RECORD_BYTES } from '../../../workloads/order-book/exchange/record.ts';
 import { recordFigures } from '../../figures/record.ts';
@@ -40,7 +41,7 @@ async function play({ command: [program = '', ...args], env }: BundledProgram, v
 async function exchangeCore(): Promise<BundledProgram> {
   const [cwd, target] = [join(import.meta.dirname, 'exchange-core'), join(cache, 'exchange-core')];
   // Maven keeps the versions that an earlier run has copied.
-  await rm(target, { recursive: true, force: true });
+  await emptyFolder(target);
   await run('mvn', ['-q', '-B', `-Dbench.target=${target}`, 'dependency:copy-dependencies'], { cwd });
   // Chronicle, which exchange-core uses, needs these internals of the JDK.
   const opens = ['sun.nio.ch', 'java.lang', 'java.lang.reflect', 'java.nio', 'jdk.internal.ref', 'jdk.internal.misc'];
