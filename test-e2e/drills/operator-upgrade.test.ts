@@ -5,6 +5,7 @@ import { helmPath } from '../../hack/build/chart/helm.ts';
 import { installOperator, operatorImages } from '../../hack/local/deploy/operator.ts';
 import { uninstallOperator } from '../../hack/local/deploy/uninstall.ts';
 import { drill } from '../fixtures/drill.ts';
+import { weighNodesEqually } from './operator-upgrade/cpu-weights.ts';
 import { startExchange, upgradeHistory } from './operator-upgrade/exchange.ts';
 import { createStandby, startExternalStores, waitForStandby } from './operator-upgrade/external-stores.ts';
 import { installRelease, migrateToChart, withPreviousRelease } from './operator-upgrade/installation.ts';
@@ -56,6 +57,7 @@ drill('an upgrade of the operator restarts no pod and fails no request', ['opera
 
   const pods = await workloads.pods();
   const afterOperator = await during(screen, 'operator upgrade', async () => {
+    await using _ = await weighNodesEqually();
     await migrateToChart(kubectl, images);
     await workloads.waitForReconcile();
     return load.countsAfter(SETTLING_ORDERS);

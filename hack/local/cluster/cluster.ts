@@ -15,7 +15,7 @@ import type { Step, StepContext } from './steps.ts';
 import { findUserObjects } from './user-objects.ts';
 
 /** The CPU weight of the control plane node: four times the default, which the worker nodes keep. */
-const CONTROL_PLANE_CPU_SHARES = 4_096;
+export const CONTROL_PLANE_CPU_SHARES = 4_096;
 
 /** The shapes that a command can use, in order of preference. */
 export type Shapes = readonly [Shape, ...Shape[]];

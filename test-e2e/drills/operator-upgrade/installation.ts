@@ -15,6 +15,7 @@ import {
 } from '../../../hack/local/deploy/operator.ts';
 import { splitRef } from '../../../hack/local/deploy/overlay.ts';
 import { PREVIOUS_RELEASE, withCommit } from '../../../test-harness/stored-formats/source-tree.ts';
+import { runWithSpareCpu } from './cpu-weights.ts';
 
 /** Runs `use` with the root folder of the previous release's code and packages, which requires the Git history. */
 export function withPreviousRelease<T>(use: (tree: string) => Promise<T>): Promise<T> {
@@ -55,7 +56,7 @@ export async function migrateToChart(kubectl: Kubectl, images: OperatorRefs): Pr
     kubectl() { command kubectl --context ${CONTEXT} "$@"; }
     helm() { command "$HELM" --kube-context ${CONTEXT} "$@"; }
     ${releaseOwnershipCommand()}`;
-  await run('bash', ['-e', '-o', 'pipefail', '-c', script], {
+  await runWithSpareCpu('bash', ['-e', '-o', 'pipefail', '-c', script], {
     env: { ...(await clusterEnv()).env, HELM: await helmPath() },
   });
   await removeOldCatalogs(kubectl);
@@ -68,7 +69,7 @@ export async function migrateToChart(kubectl: Kubectl, images: OperatorRefs): Pr
 async function installChart(values: object): Promise<void> {
   const command = ['install', '--take-ownership', '--force-conflicts'];
   const target = ['sluice', chartDirectory, '--kube-context', CONTEXT, '--namespace', OPERATOR_NAMESPACE];
-  await run(await helmPath(), [...command, ...target, '--values', '-', '--wait', '--timeout', '5m'], {
+  await runWithSpareCpu(await helmPath(), [...command, ...target, '--values', '-', '--wait', '--timeout', '5m'], {
     env: (await clusterEnv()).env,
     input: JSON.stringify(values),
   });
