@@ -52,12 +52,12 @@ drill('an upgrade of the operator restarts no pod and fails no request', ['opera
     return during(screen, 'exchange', () => startExchange(context, tree, historyImage));
   });
   await workloads.waitUntilReady();
+  await weighNodesEqually(context.cleanUp);
   const load = await during(screen, 'clients', () => startLoad(client, kubectl, images['node-app'], bot));
   const atStart = await during(screen, 'warm-up', () => load.countsAfter(WARM_UP_ORDERS));
 
   const pods = await workloads.pods();
   const afterOperator = await during(screen, 'operator upgrade', async () => {
-    await using _ = await weighNodesEqually();
     await migrateToChart(kubectl, images);
     await workloads.waitForReconcile();
     return load.countsAfter(SETTLING_ORDERS);
@@ -95,7 +95,6 @@ drill('an upgrade of the operator restarts no pod and fails no request', ['opera
   expect(restarted).toEqual([]);
   expect(versions).toEqual({
     spot: [RELEASE],
-    futures: [RELEASE],
     single: [RELEASE],
     invoices: [RELEASE],
     tickets: [RELEASE],

@@ -8,12 +8,12 @@ import { onEngine } from '../../../hack/local/deploy/containers.ts';
 
 const DEFAULT_CPU_SHARES = 1_024;
 
-/** Gives the worker nodes the CPU weight of the control plane, until the result is disposed of. */
-export async function weighNodesEqually(): Promise<AsyncDisposable> {
+/** Gives the worker nodes the CPU weight of the control plane, until `cleanUp` runs. */
+export async function weighNodesEqually(cleanUp: AsyncDisposableStack): Promise<void> {
   const [, ...workers] = nodeNames(CLUSTER_NAME);
   const weigh = (shares: number): Promise<void> => onEngine('update', `--cpu-shares=${shares}`, ...workers);
   await weigh(CONTROL_PLANE_CPU_SHARES);
-  return { [Symbol.asyncDispose]: () => weigh(DEFAULT_CPU_SHARES) };
+  cleanUp.defer(() => weigh(DEFAULT_CPU_SHARES));
 }
 
 /** Runs a command at the lowest priority. Linux weighs a whole session against the cluster, so it gets one of its own. */

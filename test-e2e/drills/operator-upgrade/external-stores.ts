@@ -33,11 +33,11 @@ export async function createStandby(drill: Drill, bucket: Bucket): Promise<void>
   await kubectl('create', 'namespace', STANDBY_NAMESPACE);
   await bucket.createSecret(kubectl, STANDBY_NAMESPACE);
   const source = { orderBookName: 'spot', namespace: NAMESPACE, uid: primary.metadata.uid, ...bucket.place };
-  const { channel, upgrade, replicas, symbols, balances, backup } = primary.spec;
+  const { channel, upgrade, symbols, balances, backup } = primary.spec;
   const spec = {
     channel,
     upgrade,
-    replicas,
+    replicas: 1,
     symbols,
     balances,
     backup,

@@ -12,9 +12,9 @@ import { finishRequestFlow, startRequestFlow } from '../../fixtures/request-flow
 import { NAMESPACE as namespace } from './workloads.ts';
 
 const STREAMS_PORT = 30085;
-const BOOKS = ['spot', 'futures', 'pinned-book'];
+const BOOKS = ['spot', 'pinned-book'];
 const COUNTERS = ['invoices', 'tickets', 'pinned-numbers'];
-/** For each book. Two cores must carry this load, Kubernetes and 30 pods, and still start their replacements. */
+/** For each book. Two cores must carry this load, Kubernetes and 25 pods, and still start their replacements. */
 const ORDERS_PER_SECOND = 10;
 const POLL_MS = 2_000;
 

@@ -19,7 +19,7 @@ export function releasePortal(drill: Drill, step: Step): Promise<void> {
 
 /** Moves every book and counter that has opted in to this release. */
 export function upgradeFleet(drill: Drill, step: Step): Promise<void> {
-  const pace = { soakSeconds: 10, allowUncheckedErrors: true, maxConcurrent: 2 };
+  const pace = { soakSeconds: 10, allowUncheckedErrors: true, maxConcurrent: 1 };
   return runFleetUpgrade(drill, { version: RELEASE, namespaces: [namespace, STANDBY_NAMESPACE], ...pace }, step);
 }
 

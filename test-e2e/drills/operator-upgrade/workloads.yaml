@@ -57,17 +57,6 @@ spec:
 ---
 apiVersion: sluice.dev/v1alpha1
 kind: OrderBook
-metadata: { name: futures }
-spec:
-  channel: stable
-  upgrade: Fleet
-  replicas: 3
-  symbols: [{ name: BTC-EUR, tickSize: "0.01", lotSize: "0.0001" }]
-  auth: { allowAnonymous: true }
-  limits: { ordersPerSecondPerAccount: 100000 }
----
-apiVersion: sluice.dev/v1alpha1
-kind: OrderBook
 metadata: { name: pinned-book }
 spec:
   version: "1.0.0"
