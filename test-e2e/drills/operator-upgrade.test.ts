@@ -5,7 +5,7 @@ import { helmPath } from '../../hack/build/chart/helm.ts';
 import { installOperator, operatorImages } from '../../hack/local/deploy/operator.ts';
 import { uninstallOperator } from '../../hack/local/deploy/uninstall.ts';
 import { drill } from '../fixtures/drill.ts';
-import { weighNodesEqually } from './operator-upgrade/cpu-weights.ts';
+import { weighWorkers } from './operator-upgrade/cpu-weights.ts';
 import { startExchange, upgradeHistory } from './operator-upgrade/exchange.ts';
 import { createStandby, startExternalStores, waitForStandby } from './operator-upgrade/external-stores.ts';
 import { installRelease, migrateToChart, withPreviousRelease } from './operator-upgrade/installation.ts';
@@ -52,7 +52,7 @@ drill('an upgrade of the operator restarts no pod and fails no request', ['opera
     return during(screen, 'exchange', () => startExchange(context, tree, historyImage));
   });
   await workloads.waitUntilReady();
-  await weighNodesEqually(context.cleanUp);
+  await weighWorkers(context.cleanUp);
   const load = await during(screen, 'clients', () => startLoad(client, kubectl, images['node-app'], bot));
   const atStart = await during(screen, 'warm-up', () => load.countsAfter(WARM_UP_ORDERS));
 

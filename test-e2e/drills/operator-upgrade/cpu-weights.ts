@@ -1,5 +1,5 @@
-// Updating the CRDs keeps Helm and the API server busy. In production, neither shares a processor with the workloads.
-// On two cores, their weights would leave each worker node a fourteenth of the machine, and Raft heartbeats would stall.
+// In production, Helm and the control plane do not share a processor with the workloads. Here, too little CPU time for
+// the worker nodes stalls Raft heartbeats, and too little for the API server lets the leases of the counters expire.
 import { CONTROL_PLANE_CPU_SHARES } from '../../../hack/local/cluster/cluster.ts';
 import { run } from '../../../hack/local/cluster/command.ts';
 import { CLUSTER_NAME } from '../../../hack/local/cluster/environment.ts';
@@ -8,11 +8,11 @@ import { onEngine } from '../../../hack/local/deploy/containers.ts';
 
 const DEFAULT_CPU_SHARES = 1_024;
 
-/** Gives the worker nodes the CPU weight of the control plane, until `cleanUp` runs. */
-export async function weighNodesEqually(cleanUp: AsyncDisposableStack): Promise<void> {
+/** Gives each worker node half the CPU weight of the control plane, which matches their demand, until `cleanUp` runs. */
+export async function weighWorkers(cleanUp: AsyncDisposableStack): Promise<void> {
   const [, ...workers] = nodeNames(CLUSTER_NAME);
   const weigh = (shares: number): Promise<void> => onEngine('update', `--cpu-shares=${shares}`, ...workers);
-  await weigh(CONTROL_PLANE_CPU_SHARES);
+  await weigh(CONTROL_PLANE_CPU_SHARES / 2);
   cleanUp.defer(() => weigh(DEFAULT_CPU_SHARES));
 }
 
