@@ -82,9 +82,9 @@ function checkMark(live: LiveCounter, entry: SequenceCounterEntry, mark: bigint 
   const least = (highWaterOf(live, entry) ?? 0n) + (hasStatus && !isExact ? BigInt(step) : 0n);
   if (mark === undefined) throw new UsageError(`every counter must be advanced. Add ${name}=<at least ${least}>`);
   if (mark < least) {
-    throw new Error(
-      `${name}=${mark} could issue numbers twice. Choose at least ${least}, and above every number in use`,
-    );
+    const isGapless = live.counter.spec.ordering === 'Gapless';
+    const rule = isGapless ? 'exactly the last number in use if that is higher' : 'above every number in use';
+    throw new Error(`${name}=${mark} could issue numbers twice. Choose at least ${least}, and ${rule}`);
   }
   const most = max === undefined || cycle || least > BigInt(max) ? MAX_VALUE : BigInt(max);
   if (mark > most) throw new Error(`${name}=${mark} exceeds the counter's maximum of ${most}, and cannot be undone`);

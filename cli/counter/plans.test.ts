@@ -98,3 +98,10 @@ test('the advance of a Gapless counter is exact, and differs from an earlier req
   const withLedger = [...withRevision, leaseWith({ 'sluice.dev/advanced': 'a=200,Revision=8' }, 'ids-ledger')];
   expect(planAdvance({ counter, leases: withLedger }, ['a=200'])).toBe('a=200,Revision=9');
 });
+
+test.each([
+  ['Strict', 'above every number in use'],
+  ['Gapless', 'exactly the last number in use'],
+])('a %s counter that refuses a low number asks for one that is %s', (ordering, rule) => {
+  expect(() => planAdvance(live({ spec: { ordering } }), ['a=10', 'b=1'])).toThrow(rule);
+});

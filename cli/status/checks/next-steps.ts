@@ -20,6 +20,12 @@ const dataLoss = advice(
   'Reattach the original volumes if they exist. Otherwise, restore a backup or accept the loss as the message describes.',
   LIST_BACKUPS,
 );
+const advanceWithMargin = advice(
+  'Advance each counter past the highest number that clients received, and past the mark that peek shows.',
+  'kubectl sluice counter peek $name',
+  'kubectl sluice counter advance $name COUNTER=NUMBER --reason REASON',
+);
+const ADVANCE_EXACTLY = 'Advance each counter to exactly the last number in use. A higher number leaves a gap.';
 const replaced = advice(
   'Send clients to the promoted order book, and demote this one. It becomes a standby unless it has orders that the other lacks.',
   'kubectl sluice book demote $name',
@@ -127,11 +133,7 @@ const adviceByType: ReadonlyMap<string, Advice> = new Map(
   Object.entries({
     Ready: advice('Wait for pods that are starting. If the state persists, check their logs.', LOGS),
     Exposed: advice('Correct spec.expose, or check the Gateway or Ingress controller.', EDIT),
-    LedgerRegressed: advice(
-      'Find the highest number that clients received, and advance each counter past it.',
-      'kubectl sluice counter peek $name',
-      'kubectl sluice counter advance $name COUNTER=NUMBER --reason REASON',
-    ),
+    LedgerRegressed: advanceWithMargin,
     Diverged: advice(
       'The member rebuilds its state. Report this bug with a support bundle.',
       'kubectl sluice report $resource --logs',
@@ -157,12 +159,14 @@ export function adviceFor(
   { type, reason }: Pick<Condition, 'type' | 'reason'>,
   isNotice = false,
 ): Advice {
-  const { nextStep, commands } =
-    adviceByReason.get(reason) ?? (isNotice ? advice('') : (adviceByType.get(type) ?? correctSpec));
+  const found = adviceByReason.get(reason) ?? (isNotice ? advice('') : (adviceByType.get(type) ?? correctSpec));
+  const isGapless = resource.kind === 'SequenceCounter' && resource.spec.ordering === 'Gapless';
+  const nextStep = isGapless && found === advanceWithMargin ? ADVANCE_EXACTLY : found.nextStep;
   const { name } = resource.metadata;
   const book = resource.kind === 'Backup' ? resource.spec.orderBookName : name;
   const fill = (command: string): string =>
     command.replace('$resource', referenceTo(resource)).replace('$name', name).replace('$book', book);
   const hasNoBackups = resource.kind === 'OrderBook' && resource.spec.backup === undefined;
-  return { nextStep, commands: commands.filter((command) => !(hasNoBackups && command === LIST_BACKUPS)).map(fill) };
+  const commands = found.commands.filter((command) => !(hasNoBackups && command === LIST_BACKUPS));
+  return { nextStep, commands: commands.map(fill) };
 }
