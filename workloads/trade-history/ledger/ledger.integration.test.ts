@@ -250,7 +250,10 @@ test('a restore invalidates cursors, and its undone transfers are listed until t
   );
   const book = await rig.book.restoreInPlace(12);
   await book.snapshot();
-  await expect(findings(rig, book)).rejects.toMatchObject({ code: 'SLUICE_HISTORY_BEHIND' });
+  await expect(findings(rig, book)).rejects.toMatchObject({
+    code: 'SLUICE_HISTORY_BEHIND',
+    message: expect.stringContaining('--backup-uid'),
+  });
   await drain(rig.newBackupsTask({ book }));
   expect((await rig.request('/v1/history/fills', 'bob', { 'sluice-min-sequence': '13' })).statusCode).toBe(412);
   expect(await rig.get('transfers/w2', 'bob')).toMatchObject({ status: 'undone', dismissed: false });

@@ -74,7 +74,7 @@ async function readAt(list: AccountList, options: ReconcileOptions): Promise<Que
     await query[Symbol.asyncDispose]();
     if (clock.monotonic() < deadline) continue;
     const state = status.stops[0] === undefined ? 'is' : `has stopped with ${status.stops[0].code}`;
-    const message = `The order book is at command ${list.sequence} of timeline ${list.timeline}, but the history ${state} at command ${status.sequence ?? 0} of timeline ${timelineOf(status)}, as of ${new Date(status.asOfMs).toISOString()}. Check that "sluice-history ingest" reads the account events or the backups of this order book. After a restore to a new book or a data loss, run "sluice-history rewind".`;
+    const message = `The order book is at command ${list.sequence} of timeline ${list.timeline}, but the history ${state} at command ${status.sequence ?? 0} of timeline ${timelineOf(status)}, as of ${new Date(status.asOfMs).toISOString()}. Check that "sluice-history ingest" reads the account events or the backups of this order book. After a restore to a new book, restart an ingest that reads backups with the new --book and --backup-uid. After a data loss, follow its log.`;
     throw new CodedError(historyErrors.behind, message);
   }
 }
