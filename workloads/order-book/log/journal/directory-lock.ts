@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
-import { CodedError } from '@sluice/kit';
+import { CodedError } from '@sluice/kit/coded-error';
 import { errors } from '../../errors.ts';
 import { diskFullAtStartup } from './failure.ts';
 
