@@ -1,5 +1,5 @@
-// In production, Helm and the control plane do not share a processor with the workloads. Here, too little CPU time for
-// the worker nodes stalls Raft heartbeats, and too little for the API server lets the leases of the counters expire.
+// On kind, Helm, the control plane and the workloads share the same CPUs. If the worker nodes get too little CPU time,
+// Raft heartbeats are delayed. If the API server gets too little, the counters cannot renew their leases.
 import { CONTROL_PLANE_CPU_SHARES } from '../../../hack/local/cluster/cluster.ts';
 import { run } from '../../../hack/local/cluster/command.ts';
 import { CLUSTER_NAME } from '../../../hack/local/cluster/environment.ts';
@@ -16,7 +16,10 @@ export async function weighWorkers(cleanUp: AsyncDisposableStack): Promise<void>
   cleanUp.defer(() => weigh(DEFAULT_CPU_SHARES));
 }
 
-/** Runs a command at the lowest priority. Linux weighs a whole session against the cluster, so it gets one of its own. */
+/**
+ * Runs a command at the lowest CPU priority. Linux schedules the processes of a session as one group (an autogroup), so
+ * the command runs in a new session whose priority is lowered too.
+ */
 export const runWithSpareCpu: typeof run = (command, args, options) => {
   const script = 'echo 19 > /proc/self/autogroup; exec nice -n 19 "$@"';
   return run('setsid', ['--wait', 'sh', '-c', script, 'sh', command, ...args], options);
