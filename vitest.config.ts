@@ -92,7 +92,8 @@ export default defineConfig({
             `${clusterTestCode}/**/*.test.ts`,
           ],
           exclude: ['**/node_modules/**', '**/*.integration.test.ts'],
-          testTimeout: byTier({ short: 60_000, long: 300_000 }),
+          // The limit only ends a test that hangs. On a slow, busy host, a simulation can take over a minute.
+          testTimeout: 300_000,
           hookTimeout: 60_000,
         },
       },

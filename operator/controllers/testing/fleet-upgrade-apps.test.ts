@@ -189,7 +189,6 @@ describe('the spec is the only truth', () => {
 
   test.for(Array.from({ length: byTier({ short: 1, long: 20 }) }, (_, index) => index + 1))(
     'in random order %i of merges, releases, suspensions and reinstallations, no version changes outside a release',
-    { timeout: 120_000 },
     async (seed) => {
       const { client, clock } = await fleetCluster({});
       await operateFleet({

@@ -9,9 +9,8 @@ import { startSites } from '../testing/sites/scenario.ts';
 // The client's record fails each of these tests if an ID is issued twice, or if a payout is repeated or traded.
 
 const ACCEPT = bookRequests.keyOf('acceptDataLoss');
-const options = { timeout: 120_000 };
 
-test('a restore to a new book issues no ID again, and repeats no payout', options, async () => {
+test('a restore to a new book issues no ID again, and repeats no payout', async () => {
   const { east, act, serves, wait } = await startSites({ hasBalances: true });
   await wait(40);
   await act(east, 'restore to a new book of the same name', 0.5);
@@ -23,7 +22,6 @@ test('a restore to a new book issues no ID again, and repeats no payout', option
 
 test.for(['change the backup prefix', 'remove spec.backup'] as const)(
   'after "%s", the former target is not offered, and its restore repeats no payout',
-  options,
   async (change) => {
     const { user, east, act, reaches, serves, wait } = await startSites({ hasBalances: true });
     await wait(40);
@@ -45,7 +43,7 @@ test.for(['change the backup prefix', 'remove spec.backup'] as const)(
   },
 );
 
-test('a target to which the book has returned is offered again', options, async () => {
+test('a target to which the book has returned is offered again', async () => {
   const { user, east, act, offersRestore, wait } = await startSites({ hasBalances: true });
   await act(east, 'change the backup prefix');
   await wait(40);
@@ -56,7 +54,7 @@ test('a target to which the book has returned is offered again', options, async 
   await offersRestore(east);
 });
 
-test('a loss that the backups can repair is neither offered nor accepted', options, async () => {
+test('a loss that the backups can repair is neither offered nor accepted', async () => {
   const { user, east, act, reaches, serves, wait } = await startSites({ hasBalances: true });
   await wait(40);
   await act(east, 'lose a volume');
@@ -73,7 +71,7 @@ test('a loss that the backups can repair is neither offered nor accepted', optio
 test.for([
   [1, 'lose a volume', 'DataLost'],
   [3, 'lose two volumes', 'QuorumLost'],
-] as const)('an accepted loss of a book with %i members skips IDs', options, async ([replicas, fault, reason]) => {
+] as const)('an accepted loss of a book with %i members skips IDs', async ([replicas, fault, reason]) => {
   const { user, east, act, until, reaches, serves, wait } = await startSites({ replicas });
   await act(east, 'remove spec.backup');
   await wait(30);
@@ -85,7 +83,7 @@ test.for([
   expect(east.kubelet.members.find(({ leads }) => leads)?.volume.log?.base).toBeGreaterThan(1e10);
 });
 
-test('a promoted book that is deleted and applied again keeps the timeline of its clients', options, async () => {
+test('a promoted book that is deleted and applied again keeps the timeline of its clients', async () => {
   const { east, west, act, createStandby, switchOver, serves, wait } = await startSites();
   await createStandby();
   for (const [from, to] of [

@@ -5,7 +5,6 @@ import { backup } from '../testing/plans.ts';
 import { startSites } from '../testing/sites/scenario.ts';
 import type { Site } from '../testing/sites/site.ts';
 
-const options = { timeout: 60_000 };
 const KEY = 'sluice.dev/earlier-history';
 
 /** Returns the annotation of one of the commands in the Ready condition. */
@@ -17,7 +16,7 @@ function offered(site: Site, action: string) {
 
 const sequenceAt = (site: Site) => site.kubelet.members[0]?.volume.log?.exchange.sequence;
 
-describe('the cluster is lost, the standby is promoted, and Git applies the old manifest again', options, () => {
+describe('the cluster is lost, the standby is promoted, and Git applies the old manifest again', () => {
   async function rebuild(replicas = 1) {
     const sites = await startSites({ replicas });
     const { user, east, west, promote, until, reaches, serves, createStandby } = sites;
@@ -60,7 +59,7 @@ describe('the cluster is lost, the standby is promoted, and Git applies the old 
   });
 });
 
-describe('an order book is deleted with its volumes on purpose, and applied again', options, () => {
+describe('an order book is deleted with its volumes on purpose, and applied again', () => {
   test.for(['offered', 'always'])('it starts a new history with the %s annotation', async (kind) => {
     const { user, east, record, reaches, serves } = await startSites();
     await user.remove(east, { withVolumes: true });
@@ -99,7 +98,7 @@ describe('an order book is deleted with its volumes on purpose, and applied agai
   });
 });
 
-test('spec.bootstrap stays in the manifest, and the restored book is lost and applied again', options, async () => {
+test('spec.bootstrap stays in the manifest, and the restored book is lost and applied again', async () => {
   const { user, east, record, until, reaches, serves, wait } = await startSites();
   const uid = currentHistory(east.book ?? { metadata: {} });
   const { target, encryption } = backup;
@@ -124,7 +123,6 @@ test('spec.bootstrap stays in the manifest, and the restored book is lost and ap
 
 test.for([1, 3])(
   'spec.bootstrap is removed after the restore, before any of %i members has started',
-  options,
   async (replicas) => {
     const { user, east, record, until, reaches, wait, createStandby } = await startSites({ replicas });
     await createStandby();
@@ -138,7 +136,7 @@ test.for([1, 3])(
   },
 );
 
-describe('the primary is down from before a promotion until a bucket rule has expired', options, () => {
+describe('the primary is down from before a promotion until a bucket rule has expired', () => {
   async function returnAfter(isExpired: (name: string) => boolean) {
     const sites = await startSites();
     const { world, east, west, promote, serves, createStandby } = sites;
@@ -165,7 +163,7 @@ describe('the primary is down from before a promotion until a bucket rule has ex
   });
 });
 
-test('an undo stops the promoted book if that returns', options, async () => {
+test('an undo stops the promoted book if that returns', async () => {
   const { user, east, west, record, promote, reaches, serves, createStandby } = await startSites();
   await createStandby();
   await promote(west);
@@ -182,7 +180,7 @@ test('an undo stops the promoted book if that returns', options, async () => {
   expect(record.isServing(west)).toBe(false);
 });
 
-test('a book without a standby keeps serving when its record is lost or damaged, and reports it', options, async () => {
+test('a book without a standby keeps serving when its record is lost or damaged, and reports it', async () => {
   const { world, east, until, serves } = await startSites();
   for (const name of world.target.names('ownership-')) world.target.objects.delete(name);
   await until(() => east.condition('BackupsIntact')?.message.includes('had lost the ownership record') === true);
@@ -192,7 +190,7 @@ test('a book without a standby keeps serving when its record is lost or damaged,
   await serves(east);
 });
 
-test('a standby follows a primary that is recreated under another UID', options, async () => {
+test('a standby follows a primary that is recreated under another UID', async () => {
   const { east, west, act, until, serves, createStandby } = await startSites();
   await createStandby();
   await act(east, 'delete and reapply');
@@ -201,7 +199,7 @@ test('a standby follows a primary that is recreated under another UID', options,
   expect(west.condition('Ready')?.reason).toBe('Standby');
 });
 
-test('spec.bootstrap names a history that was continued, and the backup prefix is a new one', options, async () => {
+test('spec.bootstrap names a history that was continued, and the backup prefix is a new one', async () => {
   const { user, east, record, until, offersRestore, serves } = await startSites();
   const { target, encryption } = backup;
   const bootstrap = { recovery: { orderBookName: 'spot', uid: east.book?.metadata.uid, target, encryption } };
@@ -220,7 +218,7 @@ test('spec.bootstrap names a history that was continued, and the backup prefix i
   await serves(east);
 });
 
-test('a rebuild can continue either of two unrelated histories of its name', options, async () => {
+test('a rebuild can continue either of two unrelated histories of its name', async () => {
   const { user, east, record, until, reaches } = await startSites();
   const first = east.book?.metadata.uid ?? '';
   await user.remove(east, { withVolumes: true });
@@ -237,7 +235,7 @@ test('a rebuild can continue either of two unrelated histories of its name', opt
   await until(() => east.book?.status?.recovery?.uid === first);
 });
 
-test('the loss of the only snapshot is repaired and reported', options, async () => {
+test('the loss of the only snapshot is repaired and reported', async () => {
   const { world, east, until } = await startSites();
   for (const name of world.target.names('/snapshot-')) world.target.objects.delete(name);
   await until(() => east.condition('BackupsIntact')?.message.includes('the target had lost') === true, 400);

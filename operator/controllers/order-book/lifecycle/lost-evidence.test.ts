@@ -7,9 +7,7 @@ import { startSites } from '../testing/sites/scenario.ts';
 
 // Failures that the simulation found, in which a book acted on evidence that was lost or belonged to something else.
 
-const options = { timeout: 60_000 };
-
-describe('a first start', options, () => {
+describe('a first start', () => {
   test('is checked again if the backup target changes before the first order', async () => {
     const { user, east, act, until, reaches, wait } = await startSites();
     east.rebuild();
@@ -48,7 +46,7 @@ describe('a first start', options, () => {
   });
 });
 
-test('a history is not offered while its record is lost and the promoted site is down', options, async () => {
+test('a history is not offered while its record is lost and the promoted site is down', async () => {
   const { east, west, act, createStandby, switchOver, reaches } = await startSites();
   await createStandby();
   await switchOver(east);
@@ -60,7 +58,7 @@ test('a history is not offered while its record is lost and the promoted site is
   expect(east.condition('Ready')?.message).not.toMatch(/=(restore|standby)\//);
 });
 
-test('a withdrawal that the promoted book lacks is not confirmed when the fence is lost', options, async () => {
+test('a withdrawal that the promoted book lacks is not confirmed when the fence is lost', async () => {
   const { east, west, record, act, createStandby, serves, reaches, wait } = await startSites({ hasBalances: true });
   await createStandby();
   east.startOutage('target', 120_000);
@@ -73,7 +71,7 @@ test('a withdrawal that the promoted book lacks is not confirmed when the fence 
   expect(record.failure).toBeUndefined();
 });
 
-describe('a standby is not confirmed', options, () => {
+describe('a standby is not confirmed', () => {
   test('by a history that has lost its entry in the record, and its message offers to recreate it', async () => {
     const { user, world, east, west, act, reaches, serves } = await startSites();
     east.startOutage('target', 200_000);
@@ -102,7 +100,7 @@ describe('a standby is not confirmed', options, () => {
   });
 });
 
-describe('a primary with a standby is deleted, and applied again without spec.backup', options, () => {
+describe('a primary with a standby is deleted, and applied again without spec.backup', () => {
   async function reapply() {
     const sites = await startSites();
     const { user, east, record, wait, createStandby } = sites;
@@ -137,21 +135,17 @@ describe('a primary with a standby is deleted, and applied again without spec.ba
   });
 });
 
-test(
-  'a primary with a standby that is applied again with another prefix waits for the correction',
-  options,
-  async () => {
-    const { east, act, reaches, serves, createStandby } = await startSites();
-    await createStandby();
-    await act(east, 'change the backup prefix');
-    await act(east, 'delete and reapply');
-    await reaches(east, 'HistoryLost');
-    await act(east, 'set spec.backup back');
-    await serves(east);
-  },
-);
+test('a primary with a standby that is applied again with another prefix waits for the correction', async () => {
+  const { east, act, reaches, serves, createStandby } = await startSites();
+  await createStandby();
+  await act(east, 'change the backup prefix');
+  await act(east, 'delete and reapply');
+  await reaches(east, 'HistoryLost');
+  await act(east, 'set spec.backup back');
+  await serves(east);
+});
 
-describe('a Lease is lost while the removal of spec.backup is rejected, and the standby is promoted', options, () => {
+describe('a Lease is lost while the removal of spec.backup is rejected, and the standby is promoted', () => {
   test.for(['backup', '0', 'leader'])('the primary stops after the loss of spot-%s', async (lease) => {
     const { east, west, record, act, promote, reaches, serves, wait, createStandby } = await startSites();
     await createStandby();
@@ -168,7 +162,7 @@ describe('a Lease is lost while the removal of spec.backup is rejected, and the 
   });
 });
 
-test('a promotion continues the newest history that it has fenced, although the record is lost', options, async () => {
+test('a promotion continues the newest history that it has fenced, although the record is lost', async () => {
   const { world, east, west, act, promote, reaches, serves, wait, createStandby } = await startSites();
   await createStandby();
   await act(east, 'restore to a new book of the same name');
@@ -184,33 +178,29 @@ test('a promotion continues the newest history that it has fenced, although the 
 test.for([
   ['nothing', /^$/, false],
   ['the record', /ownership/, true],
-] as const)(
-  'an undo blocks the accounts that were paid out, after the loss of %s',
-  options,
-  async ([, lost, blocksAll]) => {
-    const { user, world, east, west, promote, reaches, serves, wait, createStandby } = await startSites({
-      hasBalances: true,
-    });
-    await createStandby();
-    await promote(west);
-    await serves(west);
-    await wait(60);
-    west.rebuild();
-    world.target.erase(world.target.names().filter((name) => lost.test(name)));
-    for (const reason of blocksAll ? ['FenceMissing'] : ['Fenced', 'FenceMissing']) {
-      await reaches(east, reason);
-      await wait(20);
-      await followRemedy(user, east);
-    }
-    await serves(east);
-    await wait(30);
-    const { blocked } = east.kubelet.members[0]?.volume.log?.exchange ?? {};
-    expect(blocked?.size).toBeGreaterThan(0);
-    expect(blocked?.has('fees')).toBe(blocksAll);
-  },
-);
+] as const)('an undo blocks the accounts that were paid out, after the loss of %s', async ([, lost, blocksAll]) => {
+  const { user, world, east, west, promote, reaches, serves, wait, createStandby } = await startSites({
+    hasBalances: true,
+  });
+  await createStandby();
+  await promote(west);
+  await serves(west);
+  await wait(60);
+  west.rebuild();
+  world.target.erase(world.target.names().filter((name) => lost.test(name)));
+  for (const reason of blocksAll ? ['FenceMissing'] : ['Fenced', 'FenceMissing']) {
+    await reaches(east, reason);
+    await wait(20);
+    await followRemedy(user, east);
+  }
+  await serves(east);
+  await wait(30);
+  const { blocked } = east.kubelet.members[0]?.volume.log?.exchange ?? {};
+  expect(blocked?.size).toBeGreaterThan(0);
+  expect(blocked?.has('fees')).toBe(blocksAll);
+});
 
-test('the demotion of a fenced book whose backups have expired names a way out', options, async () => {
+test('the demotion of a fenced book whose backups have expired names a way out', async () => {
   const { user, world, east, west, act, promote, until, reaches, serves, wait, createStandby } = await startSites();
   await createStandby();
   await promote(west);
@@ -233,7 +223,7 @@ test('the demotion of a fenced book whose backups have expired names a way out',
   await reaches(east, 'Standby');
 });
 
-test('a demoted book has a way out after the fence of its lost successor is removed', options, async () => {
+test('a demoted book has a way out after the fence of its lost successor is removed', async () => {
   const { user, east, west, act, reaches, serves, wait, createStandby } = await startSites();
   await createStandby();
   await act(east, 'switch over');
@@ -248,7 +238,7 @@ test('a demoted book has a way out after the fence of its lost successor is remo
   await serves(east);
 });
 
-test('a former primary that loses spec.backup as a standby says to set it back', options, async () => {
+test('a former primary that loses spec.backup as a standby says to set it back', async () => {
   const { user, east, act, reaches, createStandby, switchOver } = await startSites();
   await createStandby();
   await switchOver(east);
@@ -258,7 +248,7 @@ test('a former primary that loses spec.backup as a standby says to set it back',
   await reaches(east, 'Standby');
 });
 
-test('a restore in place does not close a history that was promoted and has expired', options, async () => {
+test('a restore in place does not close a history that was promoted and has expired', async () => {
   const { world, east, west, act, promote, until, reaches, serves, createStandby } = await startSites({
     operatorDelayMs: 2_000,
   });
@@ -277,7 +267,7 @@ test('a restore in place does not close a history that was promoted and has expi
   expect(east.kubelet.members[0]?.volume.length).toBeGreaterThan(0);
 });
 
-test('a book that is deleted while its StatefulSet is replaced leaves no member running', options, async () => {
+test('a book that is deleted while its StatefulSet is replaced leaves no member running', async () => {
   const { user, east, until } = await startSites({ replicas: 3 });
   const uid = east.model.peek(StatefulSet, east.key)?.metadata.uid ?? '';
   east.startOutage('operator', 3_000);
@@ -286,7 +276,7 @@ test('a book that is deleted while its StatefulSet is replaced leaves no member 
   await until(() => east.model.objects(Pod).length === 0, 30);
 });
 
-describe('a book without data is fenced by a promotion that does not finish', options, () => {
+describe('a book without data is fenced by a promotion that does not finish', () => {
   async function interruptPromotion() {
     const sites = await startSites();
     const { user, world, east, west, act, promote, until, reaches, createStandby } = sites;
@@ -310,7 +300,7 @@ describe('a book without data is fenced by a promotion that does not finish', op
   });
 });
 
-test('a restore in place of a book without a standby does not need its ownership record', options, async () => {
+test('a restore in place of a book without a standby does not need its ownership record', async () => {
   const { world, east, act, until, serves } = await startSites();
   await act(east, 'restore in place');
   await until(() => east.book?.status?.timeline === 2);
@@ -318,25 +308,21 @@ test('a restore in place of a book without a standby does not need its ownership
   await serves(east);
 });
 
-test(
-  'a target that is changed back right after the standby was abandoned names the one to return to',
-  options,
-  async () => {
-    const { user, east, act, reaches, serves, wait, createStandby } = await startSites();
-    await createStandby();
-    await act(east, 'demote');
-    await act(east, 'retire the standby, and change the backup prefix');
-    await wait(2);
-    await act(east, 'set spec.backup back');
-    await reaches(east, 'BackupTargetInUse');
-    expect(east.condition('Ready')?.message).toContain('Set spec.backup.target back to s3://books/other');
-    await act(east, 'withdraw all requests');
-    await followRemedy(user, east);
-    await serves(east);
-  },
-);
+test('a target that is changed back right after the standby was abandoned names the one to return to', async () => {
+  const { user, east, act, reaches, serves, wait, createStandby } = await startSites();
+  await createStandby();
+  await act(east, 'demote');
+  await act(east, 'retire the standby, and change the backup prefix');
+  await wait(2);
+  await act(east, 'set spec.backup back');
+  await reaches(east, 'BackupTargetInUse');
+  expect(east.condition('Ready')?.message).toContain('Set spec.backup.target back to s3://books/other');
+  await act(east, 'withdraw all requests');
+  await followRemedy(user, east);
+  await serves(east);
+});
 
-test('a restore in place keeps the volumes if the backup target changes after its trial', options, async () => {
+test('a restore in place keeps the volumes if the backup target changes after its trial', async () => {
   const { user, east, act, until, reaches, serves, wait } = await startSites();
   await act(east, 'restore in place');
   await until(() => east.book?.status?.transition?.closing === true);
@@ -349,28 +335,24 @@ test('a restore in place keeps the volumes if the backup target changes after it
   await serves(east);
 });
 
-test.for([1, 3])(
-  'a fenced book of %i that is applied again without its data has a way out',
-  options,
-  async (replicas) => {
-    const { user, east, west, act, promote, reaches, wait, createStandby } = await startSites({ replicas });
-    await createStandby();
-    await promote(west);
-    await wait(50);
-    west.rebuild();
-    await act(east, 'lose two volumes');
-    await wait(4);
-    await act(east, 'delete and reapply');
-    await reaches(east, 'Fenced');
-    await wait(10);
-    await followRemedy(user, east);
-    await reaches(east, 'FenceMissing');
-    await followRemedy(user, east);
-    await reaches(east, 'EarlierHistory');
-  },
-);
+test.for([1, 3])('a fenced book of %i that is applied again without its data has a way out', async (replicas) => {
+  const { user, east, west, act, promote, reaches, wait, createStandby } = await startSites({ replicas });
+  await createStandby();
+  await promote(west);
+  await wait(50);
+  west.rebuild();
+  await act(east, 'lose two volumes');
+  await wait(4);
+  await act(east, 'delete and reapply');
+  await reaches(east, 'Fenced');
+  await wait(10);
+  await followRemedy(user, east);
+  await reaches(east, 'FenceMissing');
+  await followRemedy(user, east);
+  await reaches(east, 'EarlierHistory');
+});
 
-test('a fenced book that is applied again starts no history that could be selected as current', options, async () => {
+test('a fenced book that is applied again starts no history that could be selected as current', async () => {
   const { user, world, east, west, act, promote, reaches, serves, wait, createStandby } = await startSites();
   await createStandby();
   await promote(west);
@@ -386,23 +368,19 @@ test('a fenced book that is applied again starts no history that could be select
   expect(east.condition('Ready')?.message).toContain(`backup target: west/spot/${west.book?.metadata.uid}`);
 });
 
-test(
-  'a book that loses its data just after a change of its target is restored from the former one',
-  options,
-  async () => {
-    const { user, east, act, until, serves } = await startSites();
-    const message = () => east.condition('Ready')?.message ?? '';
-    await act(east, 'lose two volumes');
-    await act(east, 'change the backup prefix');
-    await until(() => message().includes('Set spec.backup.target back to s3://books/shop'));
-    await followRemedy(user, east);
-    await until(() => message().includes('--in-place'));
-    await user.restore(east, Number(east.book?.status?.backup?.lastSequence));
-    await serves(east);
-  },
-);
+test('a book that loses its data just after a change of its target is restored from the former one', async () => {
+  const { user, east, act, until, serves } = await startSites();
+  const message = () => east.condition('Ready')?.message ?? '';
+  await act(east, 'lose two volumes');
+  await act(east, 'change the backup prefix');
+  await until(() => message().includes('Set spec.backup.target back to s3://books/shop'));
+  await followRemedy(user, east);
+  await until(() => message().includes('--in-place'));
+  await user.restore(east, Number(east.book?.status?.backup?.lastSequence));
+  await serves(east);
+});
 
-test('a book that has abandoned its standby can return to the target that has its backups', options, async () => {
+test('a book that has abandoned its standby can return to the target that has its backups', async () => {
   const { user, east, act, until, createStandby } = await startSites({ operatorDelayMs: 2_000 });
   const message = () => east.condition('Ready')?.message ?? '';
   await createStandby();
@@ -413,7 +391,7 @@ test('a book that has abandoned its standby can return to the target that has it
   await until(() => message().includes('--in-place'));
 });
 
-test('a demoted book that loses its volume and its history at once does not forget its standby', options, async () => {
+test('a demoted book that loses its volume and its history at once does not forget its standby', async () => {
   const { world, east, act, reaches, until, createStandby } = await startSites({ operatorDelayMs: 2_000 });
   await createStandby();
   await act(east, 'switch over');
@@ -423,7 +401,7 @@ test('a demoted book that loses its volume and its history at once does not forg
   await reaches(east, 'HistoryLost');
 });
 
-test('a standby that enrolls in a lost history does not hide a promotion, which can be undone', options, async () => {
+test('a standby that enrolls in a lost history does not hide a promotion, which can be undone', async () => {
   const { user, world, east, west, act, promote, reaches, until, serves, wait, createStandby } = await startSites();
   await createStandby();
   await act(east, 'demote');
@@ -443,7 +421,7 @@ test('a standby that enrolls in a lost history does not hide a promotion, which 
   expect(Number(east.book?.status?.sequence)).toBeGreaterThan(20e9);
 });
 
-test('a restore in place whose backups expire does not advise a change of the target', options, async () => {
+test('a restore in place whose backups expire does not advise a change of the target', async () => {
   const { east, act, until, reaches } = await startSites({ operatorDelayMs: 2_000 });
   await act(east, 'restore in place', 1);
   await until(() => east.book?.status?.phase === 'DeletingVolumes');
@@ -452,28 +430,24 @@ test('a restore in place whose backups expire does not advise a change of the ta
   expect(east.condition('Ready')?.message).toContain('nothing can be restored. If the first PersistentVolumeClaim');
 });
 
-test(
-  'a fenced book that loses its volume as it is applied again is offered the promoted history',
-  options,
-  async () => {
-    const { user, east, west, act, promote, reaches, serves, wait, createStandby } = await startSites({
-      sharesNamespace: true,
-    });
-    await createStandby();
-    await promote(west);
-    await serves(west);
-    await reaches(east, 'Fenced');
-    await act(east, 'delete and reapply');
-    east.startOutage('target', 20_000);
-    await wait(4);
-    await act(east, 'lose two volumes');
-    await reaches(east, 'EarlierHistory');
-    await user.chooseHistory(east, 'standby');
-    await reaches(east, 'Standby');
-  },
-);
+test('a fenced book that loses its volume as it is applied again is offered the promoted history', async () => {
+  const { user, east, west, act, promote, reaches, serves, wait, createStandby } = await startSites({
+    sharesNamespace: true,
+  });
+  await createStandby();
+  await promote(west);
+  await serves(west);
+  await reaches(east, 'Fenced');
+  await act(east, 'delete and reapply');
+  east.startOutage('target', 20_000);
+  await wait(4);
+  await act(east, 'lose two volumes');
+  await reaches(east, 'EarlierHistory');
+  await user.chooseHistory(east, 'standby');
+  await reaches(east, 'Standby');
+});
 
-test('a fenced book that is applied again without spec.backup says to set it back', options, async () => {
+test('a fenced book that is applied again without spec.backup says to set it back', async () => {
   const { user, east, west, promote, reaches, until, createStandby } = await startSites();
   await createStandby();
   await promote(west);
@@ -486,7 +460,7 @@ test('a fenced book that is applied again without spec.backup says to set it bac
   expect(east.book?.spec.backup).toBeDefined();
 });
 
-test('the backups that a replaced book uploads after its fence has expired are not offered', options, async () => {
+test('the backups that a replaced book uploads after its fence has expired are not offered', async () => {
   const { user, world, east, west, act, promote, reaches, serves, until, createStandby } = await startSites();
   await createStandby();
   await promote(west);
@@ -502,7 +476,7 @@ test('the backups that a replaced book uploads after its fence has expired are n
   expect(east.condition('Ready')?.message).toContain('no backups there that can be continued');
 });
 
-test('a promotion that loses its volume and its fence is reported as a standby again', options, async () => {
+test('a promotion that loses its volume and its fence is reported as a standby again', async () => {
   const { east, west, act, promote, reaches, until, createStandby } = await startSites();
   await createStandby();
   await promote(west);
@@ -513,7 +487,7 @@ test('a promotion that loses its volume and its fence is reported as a standby a
   await reaches(west, 'StandbyFails');
 });
 
-test('a book that is applied again over a lost history can undo the promotion', options, async () => {
+test('a book that is applied again over a lost history can undo the promotion', async () => {
   const { user, world, east, west, promote, reaches, until, serves, createStandby } = await startSites();
   await createStandby();
   await user.remove(east);
@@ -532,7 +506,7 @@ test('a book that is applied again over a lost history can undo the promotion', 
   await serves(east);
 });
 
-test('a demotion names a way out if the ownership record is lost meanwhile', options, async () => {
+test('a demotion names a way out if the ownership record is lost meanwhile', async () => {
   const { user, east, act, reaches, until, createStandby } = await startSites();
   await createStandby();
   await act(east, 'demote');
@@ -543,7 +517,7 @@ test('a demotion names a way out if the ownership record is lost meanwhile', opt
   await reaches(east, 'HistoryLost');
 });
 
-test('a watermark shows an earlier book whose record was lost before its first snapshot', options, async () => {
+test('a watermark shows an earlier book whose record was lost before its first snapshot', async () => {
   const { world, east, act, reaches } = await startSites();
   const [snapshot = ''] = world.target.names().filter((name) => name.includes('/snapshot-'));
   east.rebuild();
@@ -553,7 +527,7 @@ test('a watermark shows an earlier book whose record was lost before its first s
   await reaches(east, 'EarlierHistory');
 });
 
-test('an undo starts if the same edit withdraws a demotion that came too late', options, async () => {
+test('an undo starts if the same edit withdraws a demotion that came too late', async () => {
   const { user, east, west, record, act, promote, reaches, serves, until, createStandby } = await startSites();
   await createStandby();
   east.startOutage('target', 100_000);
@@ -575,7 +549,7 @@ test('an undo starts if the same edit withdraws a demotion that came too late', 
   await serves(east);
 });
 
-test('the answer to a lost history does not hold for a later loss', options, async () => {
+test('the answer to a lost history does not hold for a later loss', async () => {
   const { user, world, east, west, record, promote, reaches, until, serves, createStandby } = await startSites();
   await createStandby();
   await user.remove(west, { withVolumes: true });

@@ -7,8 +7,6 @@ import { REPLICA_BUCKET } from '../testing/sites/stores.ts';
 
 // The client's record fails a test if a site accepts an order after the other one was promoted, or repeats an ID.
 
-const options = { timeout: 60_000 };
-
 async function startWithStandby(setup: Parameters<typeof startSites>[0] = {}) {
   const sites = await startSites(setup);
   await sites.createStandby();
@@ -18,7 +16,7 @@ async function startWithStandby(setup: Parameters<typeof startSites>[0] = {}) {
   return { ...sites, keepsServing };
 }
 
-describe('a promotion', options, () => {
+describe('a promotion', () => {
   test.for([1, 3])('leaves one writer if the %i members of the primary cannot reach the bucket', async (replicas) => {
     const { east, west, record, act, serves, reaches, wait } = await startWithStandby({ replicas });
     east.startOutage('target', 200_000);
@@ -98,7 +96,7 @@ describe('a promotion', options, () => {
   });
 });
 
-describe('a primary with a standby', options, () => {
+describe('a primary with a standby', () => {
   test('trades through a five-minute outage of its API server and its operator', async () => {
     const { east, keepsServing } = await startWithStandby({ replicas: 3 });
     east.startOutage('api', 300_000);
@@ -171,7 +169,6 @@ describe('a primary with a standby', options, () => {
 
 test.for([{}, { fenceTimeoutSeconds: 60 }])(
   'a book without a standby never stops for its bucket: %o',
-  options,
   async (setup) => {
     const { world, east, record } = await startSites(setup);
     east.startOutage('target', 900_000);
@@ -179,7 +176,7 @@ test.for([{}, { fenceTimeoutSeconds: 60 }])(
   },
 );
 
-describe('the manifest of production is applied in a second cluster', options, () => {
+describe('the manifest of production is applied in a second cluster', () => {
   async function applyAgain() {
     const sites = await startSites({ sharesNamespace: true });
     await sites.user.createPrimary(sites.west);
@@ -205,7 +202,7 @@ describe('the manifest of production is applied in a second cluster', options, (
   });
 });
 
-describe('a restore under the same name in a second cluster', options, () => {
+describe('a restore under the same name in a second cluster', () => {
   async function restoreBeside(isRunning: boolean) {
     const sites = await startSites({ sharesNamespace: true });
     const { user, east, west } = sites;
@@ -241,7 +238,7 @@ describe('a restore under the same name in a second cluster', options, () => {
   });
 });
 
-describe('stale data', options, () => {
+describe('stale data', () => {
   test.for([1, 3])('%i volumes from snapshots stop, and are offered the backups that go further', async (replicas) => {
     const { user, east, record, act, until, serves } = await startSites({ replicas });
     await act(east, 'restore the volumes from snapshots');
@@ -302,7 +299,7 @@ describe('stale data', options, () => {
   });
 });
 
-test('the second of two forced standbys does not replace the first after the record is lost', options, async () => {
+test('the second of two forced standbys does not replace the first after the record is lost', async () => {
   const { world, east, west, act, createStandby, until, reaches, serves, wait } = await startSites({
     sharesNamespace: true,
   });

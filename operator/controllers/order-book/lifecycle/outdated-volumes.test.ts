@@ -32,7 +32,7 @@ test.for<Script & { name: string }>([
       { at: 'standby', action: 'delete the ownership record', waitS: 4 },
     ],
   },
-])('volumes from old snapshots repeat no ID if they $name', { timeout: 120_000 }, async (script) => {
+])('volumes from old snapshots repeat no ID if they $name', async (script) => {
   const { record } = await play(script);
   expect(record.failure, record.trace.join('\n')).toBeUndefined();
 });

@@ -5,9 +5,7 @@ import { backup } from '../testing/plans.ts';
 import { followRemedy } from '../testing/sites/remedies.ts';
 import { startSites } from '../testing/sites/scenario.ts';
 
-const options = { timeout: 60_000 };
-
-describe('the primary leaves its backup target, and the standby is then promoted', options, () => {
+describe('the primary leaves its backup target, and the standby is then promoted', () => {
   const target = { s3: { ...backup.target.s3, prefix: 'other' } } as BackupPlace['target'];
   const edits: Record<string, (spec: OrderBookSpec) => OrderBookSpec> = {
     'a changed prefix': (spec) => ({ ...spec, backup: { ...backup, ...spec.backup, target } }),
@@ -42,7 +40,7 @@ describe('the primary leaves its backup target, and the standby is then promoted
   });
 });
 
-describe('after a promotion, a bucket rule expires the old history', options, () => {
+describe('after a promotion, a bucket rule expires the old history', () => {
   async function expireAfterPromotion(replicas: number) {
     const sites = await startSites({ replicas });
     const { world, east, west, promote, reaches, serves, createStandby } = sites;
@@ -92,7 +90,7 @@ describe('after a promotion, a bucket rule expires the old history', options, ()
   });
 });
 
-test('a switchover is undone after the new site is lost: IDs are skipped on a new timeline', options, async () => {
+test('a switchover is undone after the new site is lost: IDs are skipped on a new timeline', async () => {
   const { user, east, west, act, promote, reaches, serves, wait, createStandby } = await startSites();
   await createStandby();
   await wait(20);

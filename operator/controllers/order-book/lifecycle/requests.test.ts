@@ -10,7 +10,7 @@ import type { Setup } from '../testing/sites/user.ts';
 
 // Every request of a user is carried out, or answered in the status with a remedy that works.
 
-describe('stops and remedies', { timeout: 60_000 }, () => {
+describe('stops and remedies', () => {
   test('Three members move to a StorageClass that provisions nothing. Apply the earlier manifest, which names no class', async () => {
     const { user, east, until, reaches, serves } = await startSites({ replicas: 3 });
     const claims = () => east.model.objects(PersistentVolumeClaim);
@@ -77,7 +77,7 @@ describe('stops and remedies', { timeout: 60_000 }, () => {
   });
 });
 
-describe('requests without effect', { timeout: 60_000 }, () => {
+describe('requests without effect', () => {
   const accept = bookRequests.keyOf('acceptDataLoss');
   const confirm = bookRequests.keyOf('confirmRestore');
 

@@ -20,7 +20,7 @@ async function besideEarlierVolumes({ wasScaledIn }: { readonly wasScaledIn: boo
   return sites;
 }
 
-describe('retained volumes', { timeout: 60_000 }, () => {
+describe('retained volumes', () => {
   test.for([
     { earlier: 'was scaled in', wasScaledIn: true },
     { earlier: 'still has a quorum on them', wasScaledIn: false },

@@ -11,9 +11,8 @@ import { BALANCES } from '../testing/sites/user.ts';
 
 const claimUids = (site: Site) => site.model.objects(PersistentVolumeClaim).map(({ metadata }) => metadata.uid);
 const sequenceOf = (site: Site) => site.kubelet.members[0]?.volume.log?.exchange.sequence ?? 0;
-const options = { timeout: 60_000 };
 
-describe('two writers', options, () => {
+describe('two writers', () => {
   test('the primary is down for a restore in place, and its standby is promoted', async () => {
     const { east, west, record, act, promote, until, reaches, serves, wait, createStandby } = await startSites({
       operatorDelayMs: 2_000,
@@ -161,7 +160,7 @@ describe('two writers', options, () => {
   });
 });
 
-describe('irreversible steps', options, () => {
+describe('irreversible steps', () => {
   test('a typo in storageClassName, then a restore in place', async () => {
     const { east, record, act, until, reaches, serves } = await startSites();
     const claims = claimUids(east);
@@ -212,7 +211,7 @@ describe('irreversible steps', options, () => {
   });
 });
 
-describe('remedies', options, () => {
+describe('remedies', () => {
   test('the only volume is lost, the backups are complete, restore in place', async () => {
     const { user, east, act, reaches, serves } = await startSites();
     await act(east, 'lose a volume');

@@ -232,7 +232,7 @@ const scripts = [
   },
 ] as const;
 
-test.for(scripts)('$name', { timeout: 120_000 }, async ({ setup, steps }) => {
+test.for(scripts)('$name', async ({ setup, steps }) => {
   const { record } = await play({
     setup: { ...defaults, ...setup },
     steps: steps.map(([at, action, amount, waitS]) => ({ at, action, amount, waitS })),

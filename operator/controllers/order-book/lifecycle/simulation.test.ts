@@ -11,11 +11,11 @@ async function breaksNoAssertion(seed: number) {
   expect((await runLifecycle(seed)).failures).toEqual([]);
 }
 
-test.for(seeds(0, 6))('seed %i breaks no assertion', { timeout: 120_000 }, breaksNoAssertion);
+test.for(seeds(0, 6))('seed %i breaks no assertion', breaksNoAssertion);
 
-test.for(seeds(6, 206))('seed %i breaks no assertion', { tags: LONG_TAG, timeout: 120_000 }, breaksNoAssertion);
+test.for(seeds(6, 206))('seed %i breaks no assertion', { tags: LONG_TAG }, breaksNoAssertion);
 
-test('a seed gives the same trace each time', { timeout: 120_000 }, async () => {
+test('a seed gives the same trace each time', async () => {
   expect((await runLifecycle(1)).trace).toEqual((await runLifecycle(1)).trace);
 });
 

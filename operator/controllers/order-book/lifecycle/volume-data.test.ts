@@ -7,12 +7,11 @@ import { startSites } from '../testing/sites/scenario.ts';
 import type { Site } from '../testing/sites/site.ts';
 import { DEFAULT_CLASS } from '../testing/sites/storage-classes.ts';
 
-const options = { timeout: 60_000 };
 const claims = (site: Site) => site.model.objects(PersistentVolumeClaim);
 const sizesInGiB = (site: Site) =>
   claims(site).map(({ status }) => (quantityBytes(status?.capacity?.storage ?? '') ?? 0) / 2 ** 30);
 
-describe('after a claim was expanded by hand, a new volume is as large', options, () => {
+describe('after a claim was expanded by hand, a new volume is as large', () => {
   async function expandedByHand() {
     const sites = await startSites({ storageClass: DEFAULT_CLASS });
     const { east, until, wait } = sites;
@@ -50,7 +49,6 @@ describe('after a claim was expanded by hand, a new volume is as large', options
 
 test.for([1, 3])(
   'a restore in place of %i members keeps the old data if the history expires after its check',
-  options,
   async (replicas) => {
     const { east, world, user, act, until, serves, wait } = await startSites({ replicas, operatorDelayMs: 2_000 });
     const first = claims(east).find(({ metadata }) => metadata.name === 'data-spot-0')?.metadata.uid ?? '';
@@ -73,7 +71,7 @@ test.for([1, 3])(
   },
 );
 
-describe('a restore in place from a backup volume', options, () => {
+describe('a restore in place from a backup volume', () => {
   async function untilCommitted(replicas: number) {
     const sites = await startSites({ replicas, operatorDelayMs: 2_000 });
     const { east, world, user, act, until, wait } = sites;

@@ -13,7 +13,7 @@ const uidsIn = ({ model }: Site) =>
     .map(({ metadata }) => metadata.uid)
     .sort();
 
-describe('spec.paused', { timeout: 60_000 }, () => {
+describe('spec.paused', () => {
   test('keeps pods and volumes, replaces a lost pod, and lets the rollout continue when it is removed', async () => {
     const { user, east, record, until, reaches, serves, wait } = await startSites({
       replicas: 3,
@@ -41,7 +41,7 @@ describe('spec.paused', { timeout: 60_000 }, () => {
   });
 });
 
-describe('hibernation of a new book', { timeout: 60_000 }, () => {
+describe('hibernation of a new book', () => {
   async function newBook() {
     const setup = { replicas: 1, storageClass: 'fixed', publishes: false };
     const world = new World({});
@@ -86,7 +86,7 @@ describe('hibernation of a new book', { timeout: 60_000 }, () => {
   });
 });
 
-test('a book with three members continues the retained volume of a single one', { timeout: 60_000 }, async () => {
+test('a book with three members continues the retained volume of a single one', async () => {
   const { user, east, until, serves } = await startSites();
   await user.remove(east);
   await until(() => east.model.objects(Pod).length === 0);
