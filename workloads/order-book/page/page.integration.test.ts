@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import axe from 'axe-core';
-import type { Browser, Page, Route } from 'playwright-core';
+import type { Browser, Locator, Page, Route } from 'playwright-core';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import { launchChromium } from '../../../test-harness/servers/chromium.ts';
 import { ADMIN_SCOPE } from '../api/rest/admin-routes.ts';
@@ -50,6 +50,12 @@ async function fillOrder(page: Page, side: string, price: string, quantity: stri
   await page.getByLabel('Price', { exact: true }).fill(price);
   await page.getByLabel('Quantity').fill(quantity);
   return page.getByRole('button', { name: 'Place order' });
+}
+
+/** Resolves when the response is lost. The page already lists the order as unconfirmed while it waits for it. */
+async function placeAndLoseResponse(page: Page, place: Locator): Promise<void> {
+  await page.route('**/v1/orders', (route) => route.fetch().then(() => route.abort()), { times: 1 });
+  await Promise.all([page.waitForEvent('requestfailed', (request) => request.method() === 'POST'), place.click()]);
 }
 
 async function signIn(page: Page, token = ''): Promise<void> {
@@ -145,9 +151,8 @@ test('with authentication, the page asks for a token, shows its balances, and ke
 test('an order whose response was lost is placed once, and the page recovers from a restart', async () => {
   const { book, page } = await openBook();
   const account = textOf(page, 'Account');
-  await page.route('**/v1/orders', (route) => route.fetch().then(() => route.abort()), { times: 1 });
   const place = await fillOrder(page, 'Buy', '100', '1');
-  await place.click();
+  await placeAndLoseResponse(page, place);
   await expect.poll(account).toContain('Submit the same order again');
 
   await book.end('SIGKILL');
@@ -212,8 +217,8 @@ test('an unconfirmed order is placed once in another spelling, after other order
     await (await fillOrder(page, 'Buy', price, quantity)).click();
     await expect.poll(account).toContain(outcome);
   };
-  await page.route('**/v1/orders', (route) => route.fetch().then(() => route.abort()), { times: 1 });
-  await submit('22', '0.5', 'Submit the same order again');
+  await placeAndLoseResponse(page, await fillOrder(page, 'Buy', '22', '0.5'));
+  await expect.poll(account).toContain('Submit the same order again');
   await submit('21', '1', 'Traded 0.0000 of 1.0000');
   await page.getByLabel('Name').fill('another');
   await submit('22', '0.5', 'Traded 0.0000 of 0.5000');
@@ -230,8 +235,7 @@ test('an unconfirmed order is placed once in another spelling, after other order
 test('an unconfirmed order is listed after a reload, and its terms are a new order once it is canceled', async () => {
   const { book, page } = await openBook();
   const account = textOf(page, 'Account');
-  await page.route('**/v1/orders', (route) => route.fetch().then(() => route.abort()), { times: 1 });
-  await (await fillOrder(page, 'Buy', '50', '1')).click();
+  await placeAndLoseResponse(page, await fillOrder(page, 'Buy', '50', '1'));
   await expect.poll(account).toContain('does not respond');
   await page.reload();
   await expect.poll(account).toContain('Not confirmed: buy 1 BTC-EUR at 50.');
