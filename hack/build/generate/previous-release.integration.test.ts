@@ -38,7 +38,8 @@ afterAll(() => rm(folder, { recursive: true }));
 
 async function kubectl(...args: string[]): Promise<string> {
   const where = ['--kubeconfig', inject('kubeconfig'), '--namespace', namespace];
-  const { stdout } = await promisify(execFile)(kubectlPath, [...args, ...where]);
+  // If kubectl hangs, the error names the command and lists the requests that were answered.
+  const { stdout } = await promisify(execFile)(kubectlPath, [...args, ...where, '-v=6'], { timeout: 45_000 });
   return stdout;
 }
 
