@@ -24,6 +24,9 @@ export interface Difference {
 export function differences(root: string, generators: readonly Generator[]): Difference[] {
   const found: Difference[] = [];
   const files = generators.flatMap((generator) => generator.files());
+  for (const [path, same] of Map.groupBy(files, (file) => file.path)) {
+    if (same.length > 1) throw new Error(`${path} is generated ${same.length} times`);
+  }
   for (const { path, content } of files) {
     const full = join(root, path);
     if (!existsSync(full)) found.push({ path, kind: 'missing' });

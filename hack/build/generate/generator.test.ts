@@ -3,7 +3,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { differences, type Generator, generate } from './generator.ts';
-import { generators } from './generators.ts';
 
 let root: string;
 beforeEach(() => {
@@ -50,6 +49,5 @@ test('generators can share a generated directory', () => {
 });
 
 test('two generators cannot write the same file', () => {
-  const paths = generators.flatMap((generator) => generator.files().map((file) => file.path));
-  expect(paths.filter((path, index) => paths.indexOf(path) !== index)).toEqual([]);
+  expect(() => differences(root, [letters, letters])).toThrow('letters/a.txt is generated 2 times');
 });
