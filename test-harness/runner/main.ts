@@ -2,12 +2,15 @@
  * `make test` and `make test-long`: runs the stages of the tier that SLUICE_TEST_TIER selects. Prints the
  * time of each stage, the stages that lack a prerequisite, and a machine-readable total: `N passed, N failed`.
  */
-import { mkdirSync } from 'node:fs';
+import { mkdirSync, mkdtempDisposableSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { ClusterError } from '../../hack/local/cluster/errors.ts';
 import { rejectFlagsTakenByNpm } from '../../hack/local/install/npm-flags.ts';
 import { createCommand } from '../../libraries/kit/flags.ts';
 import { runProgram } from '../../libraries/kit/program.ts';
 import repository from '../../package.json' with { type: 'json' };
+import { SHARED_BUNDLES_VARIABLE } from '../programs.ts';
 import { tier } from '../tier.ts';
 import { describeFailures } from './failures.ts';
 import { findMissing } from './preflight.ts';
@@ -56,6 +59,8 @@ async function main(): Promise<void> {
   const quick = selection.runnable.filter((stage) => stage.quick === true);
   const slow = selection.runnable.filter((stage) => stage.quick !== true);
   mkdirSync(reports, { recursive: true });
+  using bundles = mkdtempDisposableSync(join(tmpdir(), 'sluice-bundles-'));
+  process.env[SHARED_BUNDLES_VARIABLE] = bundles.path;
   const started = performance.now();
   const outcomes = await runSideBySide(quick);
   for (const [index, stage] of slow.entries()) {

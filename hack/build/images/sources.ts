@@ -9,7 +9,7 @@ export interface NodeProgram {
   /** Entry module; one bundle holds the program and everything it imports. */
   readonly entry: string;
   /** Set if the program runs outside a pod, so that its bundle must include the kubeconfig reader. */
-  readonly readsKubeconfig?: true;
+  readonly readsKubeconfig?: boolean;
   /** Modules that run in their own thread or process. Each becomes a separate bundle, named after the module. */
   readonly threads?: readonly string[];
   /** Modules that are imported dynamically. Each becomes a separate bundle, which Node.js parses only when it is used. */
