@@ -54,7 +54,7 @@ describe.concurrent('an app behind a client', () => {
   test('a renumbered port is served at both numbers until the old pods are gone, and streams stay open', {
     tags: LONG_TAG,
   }, async () => {
-    await scene(async ({ namespace, apply, read, reaches, load: start, seesMore }) => {
+    await scene(async ({ namespace, apply, reaches, load: start, seesMore }) => {
       await apply(spec('1', {}, patient));
       await reaches('version 1', complete('1'));
       await start({ HOLD: '6' });
@@ -66,7 +66,7 @@ describe.concurrent('an app behind a client', () => {
       );
       expect(seen).toMatchObject({ failed: 0, held: 6, broken: 0 });
       expect(await servicePorts(namespace)).toContain('http 8080;');
-      expect((await read()).status?.openConnections).toBeGreaterThanOrEqual(6);
+      await reaches('a count of all streams', ({ status }) => (status?.openConnections ?? 0) >= 6);
       await cluster.kubectl('-n', namespace, 'delete', 'pod/load', '--wait=false');
       await reaches('version 2', complete('2'));
       expect(await servicePorts(namespace)).toBe('http 9090;');
