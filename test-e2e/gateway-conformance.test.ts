@@ -1,7 +1,7 @@
 import { systemClock } from '@sluice/runtime';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { createScreen, during } from '../cli/screen/screen.ts';
-import { endConformance, runConformanceTests } from '../hack/local/gateway/conformance.ts';
+import { endConformance, prepareConformance, runConformanceTests } from '../hack/local/gateway/conformance.ts';
 import { installGateway, throughGateway } from '../hack/local/gateway/install.ts';
 import { LONG_TAG } from '../test-harness/tier.ts';
 import type { Cluster } from './fixtures/cluster.ts';
@@ -11,8 +11,10 @@ let cluster: Cluster;
 
 beforeAll(async () => {
   cluster = await useShop();
-  await during(createScreen(systemClock, process.stderr), 'gateway', (step) => installGateway(cluster.kubectl, step));
-});
+  const screen = createScreen(systemClock, process.stderr);
+  await during(screen, 'gateway', (step) => installGateway(cluster.kubectl, step));
+  await during(screen, 'conformance suite', prepareConformance);
+}, 1_800_000);
 afterAll(() => endConformance(cluster.kubectl));
 
 test('a Gateway passes the suite of the Gateway API before, during and after a canary', {

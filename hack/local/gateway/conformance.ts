@@ -31,12 +31,17 @@ export interface Conformance {
   readonly failed: readonly string[];
 }
 
+/** Compiles the suite and loads its images. With an empty Go cache, this takes longer than the suite runs. */
+export async function prepareConformance(): Promise<void> {
+  if (!(await hasRegistry())) await loadImages(await ownImages());
+  await run('go', ['test', '-run=^$', '.'], { cwd: folder, env: goEnvironment() });
+}
+
 /**
  * Runs the conformance tests against the kind cluster's Gateway. The suite's resources are kept for the next run until
  * `endConformance` is called.
  */
 export async function runConformanceTests(): Promise<Conformance> {
-  if (!(await hasRegistry())) await loadImages(await ownImages());
   const { env } = await clusterEnv();
   const flags = [`-gateway-class=${gateway.class}`, `-supported-features=${features}`, '-cleanup-base-resources=false'];
   const result = await attempt('go', ['test', '-json', '-count=1', '-timeout=9m', '.', '-args', ...flags], {
