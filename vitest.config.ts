@@ -9,8 +9,8 @@ import { byTier, LONG_TAG, TAGS, tier } from './test-harness/tier.ts';
 // nodejs/node#64500.
 const execArgv = ['--no-memory-protection-keys'];
 
-/** These tests kill operators and nodes, so no other test may run concurrently. */
-const disruptive = ['demo', 'leadership'].map((name) => `test-e2e/${name}.test.ts`);
+/** These tests run alone, because they kill operators and nodes or need the node port of another test. */
+const disruptive = ['demo', 'leadership', 'sequence-counter-recovery'].map((name) => `test-e2e/${name}.test.ts`);
 /** The fixtures and checkers of the cluster tests. Their own tests need no cluster. */
 const clusterTestCode = 'test-e2e/{fixtures,drills/*}';
 

@@ -34,7 +34,7 @@ beforeAll(async () => {
   cluster = await useCluster();
 });
 
-/** A node port that the kind cluster maps to 127.0.0.1 and that no other test uses. */
+/** A node port that the kind cluster maps to 127.0.0.1 and that no concurrent test uses. */
 const NODE_PORT = 30088;
 const baseUrl = `http://127.0.0.1:${NODE_PORT}`;
 const name = 'numbers';
