@@ -22,28 +22,37 @@ export interface Difference {
 
 /** Returns the differences between the files under `root` and the generators' output, sorted by path. */
 export function differences(root: string, generators: readonly Generator[]): Difference[] {
-  const found: Difference[] = [];
+  return compare(root, generators, contentsOf(generators));
+}
+
+/** The content of each generated file, by path. */
+type Contents = ReadonlyMap<string, string>;
+
+function contentsOf(generators: readonly Generator[]): Contents {
   const files = generators.flatMap((generator) => generator.files());
   for (const [path, same] of Map.groupBy(files, (file) => file.path)) {
     if (same.length > 1) throw new Error(`${path} is generated ${same.length} times`);
   }
-  for (const { path, content } of files) {
+  return new Map(files.map(({ path, content }) => [path, content]));
+}
+
+function compare(root: string, generators: readonly Generator[], contents: Contents): Difference[] {
+  const found: Difference[] = [];
+  for (const [path, content] of contents) {
     const full = join(root, path);
     if (!existsSync(full)) found.push({ path, kind: 'missing' });
     else if (readFileSync(full, 'utf8') !== content) found.push({ path, kind: 'changed' });
   }
   for (const generator of generators) {
-    for (const path of leftOver(root, generator, files)) found.push({ path, kind: 'left over' });
+    for (const path of leftOver(root, generator, contents)) found.push({ path, kind: 'left over' });
   }
   return found.sort((a, b) => a.path.localeCompare(b.path));
 }
 
 /** Updates the files under `root` to match the generators' output, and returns the differences that it fixed. */
 export function generate(root: string, generators: readonly Generator[]): Difference[] {
-  const found = differences(root, generators);
-  const contents = new Map(
-    generators.flatMap((generator) => generator.files().map((file) => [file.path, file.content])),
-  );
+  const contents = contentsOf(generators);
+  const found = compare(root, generators, contents);
   for (const { path, kind } of found) {
     const full = join(root, path);
     if (kind === 'left over') {
@@ -56,12 +65,11 @@ export function generate(root: string, generators: readonly Generator[]): Differ
   return found;
 }
 
-function leftOver(root: string, generator: Generator, files: readonly GeneratedFile[]): string[] {
-  const generatedPaths = new Set(files.map((file) => file.path));
+function leftOver(root: string, generator: Generator, contents: Contents): string[] {
   return generator.directories
     .filter((directory) => existsSync(join(root, directory)))
     .flatMap((directory) => filesIn(root, directory))
-    .filter((path) => !generatedPaths.has(path));
+    .filter((path) => !contents.has(path));
 }
 
 function filesIn(root: string, directory: string): string[] {

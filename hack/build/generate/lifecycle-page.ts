@@ -26,16 +26,10 @@ const meanings: Readonly<Record<BookPhase, string>> = {
   Serving: 'All members run the spec, and the leader accepts orders.',
 };
 
-/** The simulation takes seconds, so it runs at most once. */
-let content: string | undefined;
-
 export const lifecycleGenerator: Generator = {
   name: 'lifecycle',
   directories: [],
-  files() {
-    content ??= page(simulateProcedures());
-    return [{ path: 'docs/order-book/lifecycle.md', content }];
-  },
+  files: () => [{ path: 'docs/order-book/lifecycle.md', content: page(simulateProcedures()) }],
 };
 
 /** Returns the phases that the real controller passes through, by the title of the procedure. */
