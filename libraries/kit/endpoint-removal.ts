@@ -1,10 +1,10 @@
-import { type Clock, pause } from '@sluice/runtime/clock';
+import type { Clock } from '@sluice/runtime/clock';
 import type { Health } from './health.ts';
+import { untilQuiet } from './quiet.ts';
 import type { ShutdownStep } from './shutdown.ts';
 
 /** Limits the wait for clients that address the pod directly. The rest of a shutdown must fit in the grace period. */
 const MAX_WAIT_MS = 12_000;
-const CHECK_MS = 250;
 
 /**
  * Returns a shutdown step that waits until the Service has stopped routing to this pod. A pod cannot observe the proxies
@@ -17,13 +17,6 @@ export function awaitEndpointRemoval(
   quietMs: number,
   isAlone = false,
 ): ShutdownStep {
-  async function run(): Promise<void> {
-    const endMs = clock.monotonic() + MAX_WAIT_MS;
-    for (let silentMs = 0; silentMs < quietMs && clock.monotonic() < endMs;) {
-      const before = health.lateRequests;
-      await pause(clock, CHECK_MS);
-      silentMs = isAlone || health.lateRequests === before ? silentMs + CHECK_MS : 0;
-    }
-  }
-  return { name: 'wait for endpoint removal', run };
+  const requests = (): number => (isAlone ? 0 : health.lateRequests);
+  return { name: 'wait for endpoint removal', run: () => untilQuiet(clock, requests, quietMs, MAX_WAIT_MS) };
 }

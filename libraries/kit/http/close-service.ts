@@ -1,11 +1,15 @@
 import { Server as NetServer, type Server } from 'node:net';
+import { systemClock } from '@sluice/runtime/clock';
 import type { FastifyInstance } from 'fastify';
+import { untilQuiet } from '../quiet.ts';
 
 /**
- * How long a closing service keeps connections open, so that an active client can send its next request and receive
- * `connection: close`.
+ * How long a closing service keeps connections open after the last request, so that an active client can send its next
+ * request and receive `connection: close`.
  */
-const LINGER_MS = 500;
+const QUIET_MS = 500;
+/** Limits the wait for many clients that each send rarely. The rest of a shutdown must fit in the grace period. */
+const MAX_WAIT_MS = 5_000;
 
 /**
  * Closes a service without dropping requests. The `close` method of node:http immediately closes connections that look
@@ -14,20 +18,15 @@ const LINGER_MS = 500;
  * after `Health.drain`.
  */
 export async function closeService(app: FastifyInstance): Promise<void> {
-  await stopListening(app.server);
+  if (app.server.listening) await stopListening(app.server);
   await app.close();
 }
 
-/** Resolves when the last connection has closed, or after LINGER_MS. */
-function stopListening(server: Server): Promise<void> {
-  if (!server.listening) return Promise.resolve();
-  return new Promise((resolve) => {
-    const end = (): void => {
-      clearTimeout(timer);
-      resolve();
-    };
-    const timer = setTimeout(end, LINGER_MS);
-    // Bypass the `close` method of node:http, which closes idle connections.
-    NetServer.prototype.close.call(server, end);
-  });
+/** Resolves when the last connection has closed, or when requests have stopped arriving. */
+function stopListening(server: Server): Promise<unknown> {
+  let requests = 0;
+  server.on('request', () => requests++);
+  // Bypass the `close` method of node:http, which closes idle connections.
+  const closed = new Promise((resolve) => NetServer.prototype.close.call(server, resolve));
+  return Promise.race([closed, untilQuiet(systemClock, () => requests, QUIET_MS, MAX_WAIT_MS)]);
 }
