@@ -4,13 +4,15 @@ import { Lease, Pod } from '@sluice/runtime';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { dashboardQueries } from '../config/grafana/source/index.ts';
 import { laterVersion } from '../hack/build/images/build.ts';
-import { attempt, type CommandResult } from '../hack/local/cluster/command.ts';
+import { attempt, type CommandResult, outputTail } from '../hack/local/cluster/command.ts';
 import { DEMO_NAMESPACE } from '../hack/local/demo/endpoints.ts';
 import { kubectlFor } from '../hack/local/deploy/kubectl.ts';
 import { querySeries } from '../hack/local/deploy/prometheus-api.ts';
 import { type Cluster, killContainer, useCluster, waitFor } from './fixtures/cluster.ts';
 
 const root = resolve(import.meta.dirname, '..');
+/** The demo limits each of its own waits. This limit only ends a demo that hangs: on a busy host, it takes 9 minutes. */
+const HANG_MS = 1_200_000;
 let cluster: Cluster;
 
 beforeAll(async () => {
@@ -23,12 +25,16 @@ afterAll(async () => {
 });
 
 function demo(...args: readonly string[]): Promise<CommandResult> {
-  return attempt(process.execPath, [join(root, 'hack/local/demo/main.ts'), ...args], { cwd: root, timeoutMs: 500_000 });
+  return attempt(process.execPath, [join(root, 'hack/local/demo/main.ts'), ...args], { cwd: root, timeoutMs: HANG_MS });
 }
 
 /** Expects the demo to report all figures as correct. The demo marks a wrong figure with ✗ and exits with code 1. */
-function expectRight({ code, stdout, stderr }: CommandResult): void {
-  expect(`${stdout}\n${stderr}`).not.toContain('✗');
+function expectRight(result: CommandResult): void {
+  const { code, stdout, stderr } = result;
+  const wrong = `${stdout}\n${stderr}`.split('\n').filter((line) => line.includes('✗'));
+  // The summary of a run shows only the first failed assertion, so that one must name the cause.
+  expect(code, `${wrong.join('; ')}; the output ends with: ${outputTail(result)}`).toBe(0);
+  expect(wrong).toEqual([]);
   expect(stdout).toMatch(/✓ lost orders +0\n/);
   expect(stdout).toMatch(/✓ repeated numbers among \d+ +0\n/);
   expect(stdout).toMatch(/✓ connections held open during both rollouts +50\n/);
@@ -36,7 +42,6 @@ function expectRight({ code, stdout, stderr }: CommandResult): void {
   expect(stdout).toMatch(/✓ Prometheus targets \(total, up\) +(\d+), \1\n/);
   expect(stdout.match(/· longest pause: .* \d+ ms\n/g)).toHaveLength(5);
   expect(stdout).toMatch(new RegExp(`orderbook\\S+/spot +${laterVersion} +True +spot-\\d +3 `));
-  expect(code).toBe(0);
 }
 
 async function killOperator(): Promise<void> {
@@ -48,13 +53,15 @@ async function killOperator(): Promise<void> {
   await killContainer(cluster, namespace, leading?.metadata.name ?? `the holder ${holder}`);
 }
 
-test('the demo passes despite kill -9 of the leading operator during the upgrade', async () => {
+test('the demo passes despite kill -9 of the leading operator during the upgrade', {
+  timeout: HANG_MS + 60_000,
+}, async () => {
   const running = demo();
   const isUpgrading = async (): Promise<boolean> => {
     const book = await cluster.client.get(OrderBook, { namespace: DEMO_NAMESPACE, name: 'spot' });
     return book?.spec.version === laterVersion && book.status?.version !== laterVersion;
   };
-  await Promise.race([running, waitFor('the upgrade to begin', isUpgrading, 400_000).then(killOperator)]);
+  await Promise.race([running, waitFor('the upgrade to begin', isUpgrading, HANG_MS).then(killOperator)]);
   expectRight(await running);
 });
 
