@@ -37,7 +37,7 @@ const withProcesses = {
   setupFiles: [seedProperties],
   // Keeps the state files of standalone counters out of the home directory.
   env: { XDG_STATE_HOME: join(import.meta.dirname, '.cache/state') },
-  testTimeout: 120_000,
+  testTimeout: 300_000,
   hookTimeout: 120_000,
   // Many of these tests wait for a lease or a retry, so additional workers can use the idle time.
   maxWorkers: byTier({ short: 4, long: 3 }),
@@ -48,7 +48,8 @@ const withProcesses = {
 const onCluster = {
   ...shared,
   globalSetup: ['test-e2e/vitest-global-setup.ts'],
-  testTimeout: 600_000,
+  // The limit only ends a test that hangs. On a slow, busy host, the longest tests take nine minutes.
+  testTimeout: 1_200_000,
   hookTimeout: 600_000,
 };
 

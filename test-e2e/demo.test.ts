@@ -11,8 +11,8 @@ import { querySeries } from '../hack/local/deploy/prometheus-api.ts';
 import { type Cluster, killContainer, useCluster, waitFor } from './fixtures/cluster.ts';
 
 const root = resolve(import.meta.dirname, '..');
-/** The demo limits each of its own waits. This limit only ends a demo that hangs: on a busy host, it takes 9 minutes. */
-const HANG_MS = 1_200_000;
+/** Ends a demo that hangs shortly before the test times out, so that the failure shows the demo's last output. */
+const HANG_MS = 1_140_000;
 let cluster: Cluster;
 
 beforeAll(async () => {
@@ -53,9 +53,7 @@ async function killOperator(): Promise<void> {
   await killContainer(cluster, namespace, leading?.metadata.name ?? `the holder ${holder}`);
 }
 
-test('the demo passes despite kill -9 of the leading operator during the upgrade', {
-  timeout: HANG_MS + 60_000,
-}, async () => {
+test('the demo passes despite kill -9 of the leading operator during the upgrade', async () => {
   const running = demo();
   const isUpgrading = async (): Promise<boolean> => {
     const book = await cluster.client.get(OrderBook, { namespace: DEMO_NAMESPACE, name: 'spot' });

@@ -18,7 +18,6 @@ const [createSecret = ''] =
 
 test('one helm install gives an order book whose trade is in the history and reconciles', {
   tags: LONG_TAG,
-  timeout: 1_200_000,
 }, async () => {
   const cluster = await useCluster();
   const { env } = await clusterEnv();

@@ -32,10 +32,7 @@ const server = `
 const printArchive = `
   for (const file of fs.globSync('/archive/*/access/' + process.argv[1] + '/*.jsonl')) process.stdout.write(fs.readFileSync(file));`;
 
-test('the access log of a deleted application pod is in the archive', {
-  tags: LONG_TAG,
-  timeout: 900_000,
-}, async () => {
+test('the access log of a deleted application pod is in the archive', { tags: LONG_TAG }, async () => {
   const cluster = await useCluster();
   const { client, kubectl, images } = cluster;
   await using folder = await mkdtempDisposable(join(tmpdir(), 'sluice-log-archive-'));

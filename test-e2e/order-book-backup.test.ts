@@ -15,7 +15,6 @@ beforeAll(async () => {
 
 test('a book that was deleted with its volumes is restored from its backups, to the latest and to an earlier command', {
   tags: LONG_TAG,
-  timeout: 900_000,
 }, async () => {
   const store = await startBucket();
   const { client, kubectl } = cluster;

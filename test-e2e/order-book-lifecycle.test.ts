@@ -26,7 +26,7 @@ beforeAll(async () => {
   cluster = await useCluster();
 });
 
-const options = { tags: LONG_TAG, timeout: 900_000 };
+const options = { tags: LONG_TAG };
 const storage = { size: '500Mi' };
 const schedule = { schedule: '0 * * * *', retentionDays: 1, verify: true };
 const get = (namespace: string, name: string) => cluster.client.get(OrderBook, { namespace, name });

@@ -56,4 +56,4 @@ test('a book scales from one member to three and back, and loses two leaders, wi
     console.log(JSON.stringify(verdict));
     expect(verdict).toEqual({ members: 1, lost: 0, doubled: 0, staleAcks: 0, staleReads: 0 });
   });
-}, 1_200_000);
+});

@@ -11,7 +11,7 @@ import { startRecordingClient } from './fixtures/recording-client.ts';
 
 // Alice has 1,000 EUR, and tries to withdraw 900 wherever a book may be running. Exactly one attempt may succeed.
 
-const options = { tags: LONG_TAG, timeout: 1_200_000 };
+const options = { tags: LONG_TAG };
 const PATIENCE_MS = 300_000;
 
 async function setUp(cluster: Cluster, namespace: string) {

@@ -9,10 +9,7 @@ import { conditionOf, useCluster, waitFor, withNamespace } from './fixtures/clus
 
 // The short form of `make drill NAME=dr-drill`, with both sites in one namespace.
 
-test('a promoted standby has the orders of its primary, which is fenced', {
-  tags: LONG_TAG,
-  timeout: 900_000,
-}, async () => {
+test('a promoted standby has the orders of its primary, which is fenced', { tags: LONG_TAG }, async () => {
   const cluster = await useCluster();
   const { client, kubectl } = cluster;
   const bucket = await startBucket();

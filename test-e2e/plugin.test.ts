@@ -16,7 +16,7 @@ import { type Cluster, useCluster, waitFor, withNamespace } from './fixtures/clu
 
 // Tests the commands of `kubectl sluice` that depend on a kubelet: exec, logs, volumes and init containers.
 
-const long = { tags: LONG_TAG, timeout: 1_200_000 };
+const long = { tags: LONG_TAG };
 const storage = { size: '500Mi' };
 
 let cluster: Cluster;

@@ -10,7 +10,7 @@ const page = readFileSync(join(root, TUTORIAL), 'utf8');
 const commands = readCommands(TUTORIAL);
 const commandsOf = (heading: string): string => commands.get(heading) ?? '';
 
-test('the commands of the tutorial make a trade and find it in the history', { timeout: 900_000 }, async () => {
+test('the commands of the tutorial make a trade and find it in the history', async () => {
   const cluster = await useCluster();
   await withNamespace(cluster, async (namespace) => {
     const shell = await startTutorialShell(cluster, namespace);

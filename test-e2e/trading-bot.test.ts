@@ -16,10 +16,7 @@ signed POST order 'side=BUY&type=LIMIT&timeInForce=GTC&price=50000&quantity=0.02
 for attempt in $(seq 180); do signed GET myTrades limit=10 | grep commission && break; sleep 1; done
 curl -s 'localhost:8080/api/v3/klines?symbol=BTCEUR&interval=1m'`;
 
-test('the commands of the tutorial let a client with an API key trade', {
-  tags: LONG_TAG,
-  timeout: 1_200_000,
-}, async () => {
+test('the commands of the tutorial let a client with an API key trade', { tags: LONG_TAG }, async () => {
   const cluster = await useCluster();
   const [port] = await freePorts(1);
   await withNamespace(cluster, async (namespace) => {
