@@ -17,6 +17,7 @@ async function closeWithConnections(count: number) {
   const log = createLogger('test', 'silent');
   const app = createService({ name: 'Test', version: '1.0.0', log, registry: createRegistry(), health });
   app.get('/', async () => 'hello');
+  app.post('/', async () => 'hello');
   await app.listen({ host: '127.0.0.1', port: 0 });
   const open = async () => {
     const socket = connect((app.server.address() as AddressInfo).port, '127.0.0.1');
@@ -51,4 +52,13 @@ test('stays open while a client works through its pool, and then closes the idle
   }
   await closed;
   expect(await idle).toEqual(['']);
+});
+
+test('responds with 408 to clients that stall in the headers or the body, and then closes', async () => {
+  const { sockets, closed } = await closeWithConnections(2);
+  const head = 'POST / HTTP/1.1\r\nhost: localhost\r\ncontent-type: application/json\r\ncontent-length: 2\r\n';
+  sockets[0]?.write(head);
+  sockets[1]?.write(`${head}\r\n{`);
+  for (const response of await Promise.all(sockets.map(text))) expect(response).toContain('SLUICE_REQUEST_TIMEOUT');
+  await closed;
 });

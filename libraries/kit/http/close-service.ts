@@ -10,6 +10,8 @@ import { untilQuiet } from '../quiet.ts';
 const QUIET_MS = 500;
 /** Limits the wait for many clients that each send rarely. The rest of a shutdown must fit in the grace period. */
 const MAX_WAIT_MS = 5_000;
+/** The request timeout of a closing service. With the usual one, a stalled client would outlast the shutdown. */
+const REQUEST_MS = 5_000;
 
 /**
  * Closes a service without dropping requests. The `close` method of node:http immediately closes connections that look
@@ -18,15 +20,21 @@ const MAX_WAIT_MS = 5_000;
  * after `Health.drain`.
  */
 export async function closeService(app: FastifyInstance): Promise<void> {
-  if (app.server.listening) await stopListening(app.server);
+  const { server } = app;
+  // Defer the `close` method of node:http, which also stops enforcing request timeouts. Fastify calls it too.
+  const closeHttp = server.close.bind(server);
+  Object.assign(server, { close: NetServer.prototype.close });
+  if (server.listening) await stopListening(server);
+  server.headersTimeout = REQUEST_MS;
+  server.requestTimeout = REQUEST_MS;
   await app.close();
+  closeHttp();
 }
 
 /** Resolves when the last connection has closed, or when requests have stopped arriving. */
 function stopListening(server: Server): Promise<unknown> {
   let requests = 0;
   server.on('request', () => requests++);
-  // Bypass the `close` method of node:http, which closes idle connections.
-  const closed = new Promise((resolve) => NetServer.prototype.close.call(server, resolve));
+  const closed = new Promise((resolve) => server.close(resolve));
   return Promise.race([closed, untilQuiet(systemClock, () => requests, QUIET_MS, MAX_WAIT_MS)]);
 }
